@@ -50,13 +50,13 @@ export class Fernet {
   constructor(keys: Sensitive<string>) {
     const parsed = keys.reveal().split(',').map(parseKey)
     const [first] = parsed
-    if (first === undefined) throw new FernetError('airflow-fernet-key', 'there is no Fernet key')
+    if (first === undefined) throw new FernetError('airflow-fernet-key', 'no Fernet key was provided')
     this.#first = first
     this.#keys = parsed
   }
 
   encrypt(plain: Sensitive<string>, { now, iv }: FernetOptions): string {
-    if (iv.length !== 16) throw new RangeError(`a Fernet IV has 16 bytes, not ${iv.length}`)
+    if (iv.length !== 16) throw new RangeError(`a Fernet IV must be 16 bytes long, but got ${iv.length}`)
     const time = Buffer.alloc(8)
     time.writeBigUInt64BE(BigInt(Math.floor(now / 1000)))
     const cipher = createCipheriv('aes-128-cbc', this.#first.encrypt, iv)
@@ -69,14 +69,14 @@ export class Fernet {
   decrypt(token: string): Sensitive<string> {
     const bytes = fromBase64Url(token)
     if (bytes === undefined || bytes.length < SHORTEST || bytes[0] !== VERSION) {
-      throw new FernetError('airflow-fernet-token', 'this is not a Fernet token; is the value encrypted at all?')
+      throw new FernetError('airflow-fernet-token', 'the value is not a Fernet token and may not be encrypted')
     }
     const signed = bytes.subarray(0, -MAC_BYTES)
     const key = this.#keys.find((candidate) => timingSafeEqual(macOf(candidate, signed), bytes.subarray(-MAC_BYTES)))
     if (key === undefined) {
       throw new FernetError(
         'airflow-fernet-token',
-        `none of the ${this.#keys.length} Fernet keys opens this token: the key is another one, or the token was altered`,
+        `cannot decrypt the token with any Fernet key (${this.#keys.length} tried): it was encrypted with a different key or has been modified`,
       )
     }
     return sensitive(open(key, signed))
@@ -90,7 +90,11 @@ function open(key: Key, signed: Buffer): string {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(plain)
   } catch (cause) {
     // The token is signed with our key and still holds no Fernet message: whoever made it did not follow the format.
-    throw new FernetError('airflow-fernet-token', 'the Fernet token has a valid signature, but holds no text', cause)
+    throw new FernetError(
+      'airflow-fernet-token',
+      'the Fernet token has a valid signature, but does not decrypt to valid text',
+      cause,
+    )
   }
 }
 
@@ -98,7 +102,10 @@ function parseKey(text: string, index: number, { length }: readonly string[]): K
   const bytes = fromBase64Url(text.trim())
   if (bytes?.length !== 32) {
     const which = length === 1 ? 'the Fernet key' : `Fernet key ${index + 1} of ${length}`
-    throw new FernetError('airflow-fernet-key', `${which} is not 32 bytes of base64url with padding (44 characters)`)
+    throw new FernetError(
+      'airflow-fernet-key',
+      `${which} is invalid: expected 32 bytes in padded base64url (44 characters)`,
+    )
   }
   return { sign: bytes.subarray(0, 16), encrypt: bytes.subarray(16) }
 }

@@ -32,7 +32,7 @@ export function renderPodTemplate({ role, settings, files, serviceAccount, token
   }
   const sources = files.map(({ source }, index) => shellQuote(`--from-file=file-${index}=${source}`))
   return [
-    '# add this to your pod template, which has the image and the other settings of Airflow',
+    '# add this to your pod template, which defines the image and the other Airflow settings',
     ...(files.length === 0 ? [] : [`# first: kubectl create secret generic ${name} ${sources.join(' ')}`]),
     'apiVersion: v1',
     'kind: Pod',

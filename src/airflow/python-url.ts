@@ -92,7 +92,7 @@ function parsePort(port: string): number {
   const value = /^\d+$/.test(port) ? Number(port) : Number.NaN
   if (value >= 0 && value <= 65_535) return value
   throw new UrlSyntaxError(
-    'its port is not a number from 0 to 65535; a ":", "/", "?" or "#" before the host must be percent-encoded',
+    'the port is not a number from 0 to 65535; percent-encode any ":", "/", "?" or "#" that comes before the host',
   )
 }
 
@@ -108,13 +108,13 @@ function splitHostPort(text: string): { hostname: string; port: string } {
 
 function checkNetloc(netloc: string): void {
   const open = netloc.includes('[')
-  if (open !== netloc.includes(']')) throw new UrlSyntaxError('its host has one square bracket without the other')
+  if (open !== netloc.includes(']')) throw new UrlSyntaxError('the host contains an unmatched square bracket')
   if (open) checkBrackets(netloc.slice(netloc.lastIndexOf('@') + 1))
   // Characters such as U+2100 turn into `a/c` when a resolver normalises the name.
   const plain = netloc.replaceAll(/[@:#?]/g, '')
   const normal = plain.normalize('NFKC')
   if (plain !== normal && /[/?#@:]/.test(normal)) {
-    throw new UrlSyntaxError('its host has a character that Unicode normalisation turns into a separator')
+    throw new UrlSyntaxError('the host contains a character that becomes a URL delimiter after Unicode normalisation')
   }
 }
 

@@ -69,19 +69,19 @@ export function readStoredConnection(
 export function readStoredVariable(data: Sensitive<JsonObject>): AirflowReading {
   const value = data.reveal()['value']
   if (typeof value === 'string') return { kind: 'variable', value: sensitive(value) }
-  if (value === undefined || value === null) return lost('it has no "value"')
-  return lost('its "value" is not text')
+  if (value === undefined || value === null) return lost('the "value" field is missing')
+  return lost('the "value" field is not a string')
 }
 
 /** Airflow ignores all other keys of a secret that has a `conn_uri`. */
 function readUri(connId: string, uri: Json | undefined, generation: ProviderGeneration): AirflowReading {
-  if (typeof uri !== 'string') return lost('its "conn_uri" is not text')
+  if (typeof uri !== 'string') return lost('the "conn_uri" field is not a string')
   const text = generation === 'json' ? pythonStrip(uri) : uri
   if (generation === 'constructor' || !text.startsWith('{')) return parseUri(connId, text)
   const record = parseJsonText(text)?.value
   return isJsonObject(record)
     ? readRecord(connId, record, 'json')
-    : lost('its "conn_uri" starts like JSON, but is not valid JSON')
+    : lost('the "conn_uri" field starts with "{" but is not valid JSON')
 }
 
 function parseUri(connId: string, text: string): AirflowReading {
@@ -90,25 +90,27 @@ function parseUri(connId: string, text: string): AirflowReading {
     return hasSpilledPassword(text) ? lost(SPILLED_PASSWORD) : { kind: 'connection', connection }
   } catch (error) {
     if (error instanceof AirflowFormatError)
-      return lost(error.code === 'airflow-uri' ? 'its URI cannot be read' : NO_OBJECT)
+      return lost(error.code === 'airflow-uri' ? 'the URI is invalid' : NO_OBJECT)
     throw error
   }
 }
 
-const SPILLED_PASSWORD = 'its URI has an unencoded "@" after a "?", "/" or "#", so the password is cut off'
-const NO_OBJECT = 'its "extra" is not a JSON object'
+const SPILLED_PASSWORD = 'the URI contains an unencoded "@" after a "?", "/" or "#", so the password is truncated'
+const NO_OBJECT = 'the "extra" field is not a JSON object'
 const KNOWN: ReadonlySet<string> = new Set([...CONNECTION_FIELDS, 'uri'])
 
 function readRecord(connId: string, record: JsonObject, generation: ProviderGeneration): AirflowReading {
   const unknown = Object.keys(record).filter((key) => !KNOWN.has(key))
   if (unknown.length > 0) {
-    return lost(`it has the key ${unknown.map((key) => JSON.stringify(key)).join(', ')}, which no connection has`)
+    return lost(
+      `it contains keys that are not connection fields: ${unknown.map((key) => JSON.stringify(key)).join(', ')}`,
+    )
   }
   const { uri, description } = record
   if (uri === undefined || uri === null) return readFields(connId, record, generation)
-  if (mixesUri(record, generation)) return lost('it has a "uri" and other fields, which cannot be mixed')
+  if (mixesUri(record, generation)) return lost('the "uri" field cannot be combined with other fields')
   if (isFalsy(uri) && (generation === 'constructor' || uri === '')) return readFields(connId, record, generation)
-  const reading = typeof uri === 'string' ? parseUri(connId, uri) : lost('its "uri" is not text')
+  const reading = typeof uri === 'string' ? parseUri(connId, uri) : lost('the "uri" field is not a string')
   if (reading.kind !== 'connection') return reading
   return { kind: 'connection', connection: { ...reading.connection, description: given(description) } }
 }
@@ -128,9 +130,9 @@ function mixesUri({ uri, ...fields }: JsonObject, generation: ProviderGeneration
 
 function readFields(connId: string, record: JsonObject, generation: ProviderGeneration): AirflowReading {
   const { conn_type, description, host, login, password, schema } = record
-  if (!isFalsy(conn_type) && typeof conn_type !== 'string') return lost('its "conn_type" is not text')
+  if (!isFalsy(conn_type) && typeof conn_type !== 'string') return lost('the "conn_type" field is not a string')
   // The model encrypts the password, which has to be text for that.
-  if (!isFalsy(password) && typeof password !== 'string') return lost('its "password" is not text')
+  if (!isFalsy(password) && typeof password !== 'string') return lost('the "password" field is not a string')
   const extra = readExtra(record['extra'])
   if (extra === undefined) return lost(NO_OBJECT)
   const typed = generation === 'json' ? readTyped(record) : { connType: given(conn_type), port: given(record['port']) }
@@ -153,7 +155,7 @@ function readFields(connId: string, record: JsonObject, generation: ProviderGene
 /** Returns the fields that `from_json` converts, or the reason why it raises. */
 function readTyped({ conn_type, port }: JsonObject): Pick<ReadConnection, 'connType' | 'port'> | string {
   const number = port === undefined || isFalsy(port) ? 'none' : pythonInt(port)
-  if (number === undefined) return 'its "port" is not a number'
+  if (number === undefined) return 'the "port" field is not a number'
   return {
     connType: typeof conn_type === 'string' && conn_type !== '' ? normalizeConnType(conn_type) : undefined,
     port: number === 'none' ? undefined : number,

@@ -56,7 +56,7 @@ export interface ComposeService {
   readonly command?: readonly string[] | undefined
 }
 
-const ASK_FOR_USER = '${AIRFLOW_UID:?set it to the owner of the credentials}'
+const ASK_FOR_USER = '${AIRFLOW_UID:?set it to the UID of the user who owns the credential files}'
 
 /** Returns the lines to add to a service in a compose file. */
 export function renderComposeService(service: ComposeService): string {

@@ -187,10 +187,10 @@ export function withInlineKwargs({ settings, warnings }: AirflowSettings, kwargs
 export function backendKwargs(options: KwargsOptions): Sensitive<string> {
   checkOptions(options)
   const { roleId, secretId } = options
-  if (roleId === '') throw new AirflowSettingsError('roleId', 'the role_id of Airflow is empty')
+  if (roleId === '') throw new AirflowSettingsError('roleId', "Airflow's role_id is empty")
   const kwargs = kwargsWith({ auth_type: 'approle', role_id: roleId }, options)
   return secretId.map((clear) => {
-    if (clear === '') throw new AirflowSettingsError('secretId', 'the secret_id of Airflow is empty')
+    if (clear === '') throw new AirflowSettingsError('secretId', "Airflow's secret_id is empty")
     return fileText({ ...kwargs, secret_id: clear })
   })
 }
@@ -299,7 +299,7 @@ function checkOptions(options: BackendOptions): void {
     if (paths.length > 1 && !takesPathLists(options.providerVersion))
       throw new AirflowSettingsError(
         name,
-        `provider ${options.providerVersion} takes one folder as ${name}, not a list`,
+        `provider ${options.providerVersion} accepts only one folder for ${name}, not a list`,
       )
   }
   if (caCert !== undefined) checkFile('caCert', caCert)
@@ -310,9 +310,9 @@ function checkFile(name: 'kwargsFile' | 'caCert' | 'clientCert' | 'tokenFile', p
   if (!path.startsWith('/'))
     throw new AirflowSettingsError(
       name,
-      `${name} must be an absolute path: Airflow's processes start in folders of their own`,
+      `${name} must be an absolute path, because Airflow's processes run in different working directories`,
     )
-  if (/\p{Cc}/u.test(path)) throw new AirflowSettingsError(name, `${name} may hold no control character`)
+  if (/\p{Cc}/u.test(path)) throw new AirflowSettingsError(name, `${name} must not contain control characters`)
 }
 
 /** Refuses a path with `data/` in front, because hvac adds that itself. */
@@ -324,7 +324,7 @@ function checkPath(name: string, path: string): void {
   if (odd)
     throw new AirflowSettingsError(
       name,
-      `${name} ${JSON.stringify(path)} must be names joined by "/", without one at either end`,
+      `invalid ${name} ${JSON.stringify(path)}: expected names separated by "/", with no leading or trailing "/"`,
     )
   if ((name === 'connectionsPath' || name === 'variablesPath') && segments[0] === 'data') {
     throw new AirflowSettingsError(
@@ -337,13 +337,10 @@ function checkPath(name: string, path: string): void {
 function parseAddress(address: string): URL {
   const url = URL.canParse(address) ? new URL(address) : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol)) {
-    throw new AirflowSettingsError('address', 'the address of Vault must be a http or https URL')
+    throw new AirflowSettingsError('address', 'the Vault address must be an http or https URL')
   }
   if (url.username !== '' || url.password !== '' || url.search !== '' || url.hash !== '') {
-    throw new AirflowSettingsError(
-      'address',
-      'the address of Vault must be a plain URL, without login, query and fragment',
-    )
+    throw new AirflowSettingsError('address', 'the Vault address must not contain credentials, a query or a fragment')
   }
   return url
 }
@@ -356,7 +353,9 @@ export function readsKwargsCommand(airflowVersion: string): boolean {
 function ignoredWarnings({ airflowVersion, platform }: SettingsOptions): string[] {
   return platform !== undefined || readsKwargsCommand(airflowVersion)
     ? []
-    : [`Airflow ${airflowVersion} does not read backend_kwargs_cmd: put the text of its file into backend_kwargs`]
+    : [
+        `Airflow ${airflowVersion} does not support backend_kwargs_cmd: set backend_kwargs to the contents of the kwargs file instead`,
+      ]
 }
 
 export function transportWarnings(address: string): string[] {
@@ -364,6 +363,6 @@ export function transportWarnings(address: string): string[] {
   return protocol === 'https:' || isLoopbackHost(hostname)
     ? []
     : [
-        `Airflow would send its credentials to ${host} and get its secrets from there in clear: give Vault a certificate and use https`,
+        `Airflow would exchange credentials and secrets with ${host} in plaintext: configure a TLS certificate for Vault and use https`,
       ]
 }

@@ -19,32 +19,32 @@ export function teamProcess(kind: ProcessKind, team: string, airflowVersion: str
     return {
       command: ['celery', 'worker', '--queues', team],
       settings: [],
-      needs: `the team's tasks need queue="${team}"`,
+      needs: `the team's tasks must set queue="${team}"`,
     }
   if (kind === 'dag-processor') {
     if (isAtLeast(version, [3, 0, 0]))
       return {
         command: [kind, '--bundle-name', team],
         settings: [],
-        needs: `the team's DAGs need a bundle called ${team}`,
+        needs: `the team's DAGs must be in a bundle named ${team}`,
       }
     return {
       // This is the folder of Airflow's image. Unlike other commands, this one does not replace the word DAGS_FOLDER.
       command: [kind, '--subdir', `/opt/airflow/dags/${team}`],
       settings: [{ section: 'scheduler', key: 'standalone_dag_processor', value: 'True' }],
       needs:
-        "the team's DAGs need to be in that folder, and the scheduler needs [scheduler] standalone_dag_processor too",
+        "the team's DAGs must be in the --subdir folder, and the scheduler must also set [scheduler] standalone_dag_processor",
     }
   }
   if (!isAtLeast(version, [3, 2, 0])) {
     throw new AirflowSettingsError(
       'airflowVersion',
-      `in Airflow ${airflowVersion} each triggerer runs the deferred tasks of all teams: give it the central settings, and share what those tasks need. Airflow 3.2 can have one for each team`,
+      `a separate triggerer per team requires Airflow 3.2. In Airflow ${airflowVersion}, each triggerer runs the deferred tasks of all teams: give it the central settings, and share the entries that those tasks need`,
     )
   }
   return {
     command: [kind, '--queues', team],
     settings: [{ section: 'triggerer', key: 'queues_enabled', value: 'True' }],
-    needs: "the team's workers need [triggerer] queues_enabled too",
+    needs: "the team's workers must also set [triggerer] queues_enabled",
   }
 }

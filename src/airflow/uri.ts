@@ -32,7 +32,7 @@ export function parseConnectionUri(connId: string, uri: Sensitive<string>): Conn
     return parse(connId, uri.reveal())
   } catch (error) {
     if (error instanceof UrlSyntaxError)
-      throw new AirflowFormatError('airflow-uri', connId, `the URI cannot be read: ${error.message}`)
+      throw new AirflowFormatError('airflow-uri', connId, `invalid URI: ${error.message}`)
     throw error
   }
 }
@@ -48,7 +48,7 @@ export function parseUnambiguousUri(connId: string, uri: Sensitive<string>): Con
   throw new AirflowFormatError(
     'airflow-uri',
     connId,
-    'the URI has an "@" after a "?", "/" or "#", so Airflow would read a part of the password as the host, schema or extra',
+    'the URI contains an "@" after a "?", "/" or "#", so Airflow would read part of the password as the host, schema or extra',
     'percent-encode the password ("?" is %3F, "/" is %2F, "#" is %23), and write any "@" after the host as %40',
   )
 }
@@ -56,13 +56,13 @@ export function parseUnambiguousUri(connId: string, uri: Sensitive<string>): Con
 function parse(connId: string, text: string): Connection {
   if (text === '') throw new UrlSyntaxError('it is empty')
   const marks = text.split('://').length - 1
-  if (marks > 2) throw urlInQuery(connId, text) ?? new UrlSyntaxError('it has "://" more than twice')
+  if (marks > 2) throw urlInQuery(connId, text) ?? new UrlSyntaxError('it contains "://" more than twice')
   const { scheme } = splitUrl(text)
   // Airflow removes the scheme everywhere in the text. If the host has a protocol too, the rest begins with that
   // protocol.
   const below = text.replaceAll(`${scheme}://`, marks === 2 ? '' : '//')
   if (marks === 2 && /[@:]/.test(partition(below, '://')[0])) {
-    throw urlInQuery(connId, text) ?? new UrlSyntaxError('it has an "@" or ":" before its second "://"')
+    throw urlInQuery(connId, text) ?? new UrlSyntaxError('it contains an "@" or ":" before the second "://"')
   }
   const url = splitUrl(below)
   const { username, password, port, hostname } = splitAuthority(url.netloc)
@@ -88,11 +88,11 @@ function urlInQuery(connId: string, text: string): AirflowFormatError | undefine
   const name = /^([\w.-]{1,64})=/.exec(parameter)?.[1]
   // Before an `@`, the `?` may belong to a password, and the name with it.
   const isSafe = name !== undefined && (!query.includes('@') || /url|uri|endpoint|proxy|__extra__/i.test(name))
-  const what = isSafe ? `the query parameter ${name}` : 'the text after its "?"'
+  const what = isSafe ? `the query parameter ${name}` : 'the part after "?"'
   return new AirflowFormatError(
     'airflow-uri',
     connId,
-    `the URI cannot be read: ${what} contains an unencoded "://"`,
+    `invalid URI: ${what} contains an unencoded "://"`,
     `percent-encode ${isSafe ? `the value of ${name}` : 'it'}: "://" becomes %3A%2F%2F`,
   )
 }
@@ -119,7 +119,7 @@ function extraOf(connId: string, query: string): Sensitive<JsonObject> | undefin
   if (json === '') return undefined
   const value = parseJsonText(json)?.value
   if (isJsonObject(value)) return sensitive(value)
-  throw new AirflowFormatError('airflow-extra', connId, `the URI's ${EXTRA} does not hold a JSON object`)
+  throw new AirflowFormatError('airflow-extra', connId, `the ${EXTRA} parameter of the URI is not a JSON object`)
 }
 
 /**
@@ -132,11 +132,14 @@ export function formatConnectionUri(connection: Connection): Sensitive<string> {
   const { connId, connType, host = '', login, password, schema = '', port, extra } = connection
   const scheme = normalizeConnType(connType).replaceAll('_', '-')
   if (!/^[a-z][a-z0-9+.-]*$/.test(scheme)) {
-    throw inexpressible(connId, `its type ${JSON.stringify(connType)} is no URI scheme; use the JSON form`)
+    throw inexpressible(
+      connId,
+      `the type ${JSON.stringify(connType)} is not a valid URI scheme; use the JSON format instead`,
+    )
   }
   const encode = (text: string): string => {
     if (text.isWellFormed()) return quote(text)
-    throw inexpressible(connId, 'a field holds half a surrogate pair; use the JSON form')
+    throw inexpressible(connId, 'a field contains an unpaired Unicode surrogate; use the JSON format instead')
   }
   const secret = password === undefined ? '' : `:${encode(password.reveal())}`
   const user = `${encode(login ?? '')}${secret}`
@@ -172,5 +175,5 @@ function isPlainText(value: unknown): value is string {
 }
 
 function inexpressible(connId: string, message: string): AirflowFormatError {
-  return new AirflowFormatError('airflow-uri-inexpressible', connId, `it cannot be written as a URI: ${message}`)
+  return new AirflowFormatError('airflow-uri-inexpressible', connId, `cannot be written as a URI: ${message}`)
 }

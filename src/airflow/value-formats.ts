@@ -22,13 +22,13 @@ export interface FormatProblem {
 
 type Problem = Omit<FormatProblem, 'keys'>
 
-const WHOLE_FILE = 'store the whole file, unchanged: with `plenum set --from-file`, or { file: PATH } in plenum.yaml'
+const WHOLE_FILE = 'store the whole file unchanged, using `plenum set --from-file` or { file: PATH } in plenum.yaml'
 
 const PEM_TEXTS: Readonly<Record<PemDamage, string>> = {
-  'cut-off': 'is PEM that is cut off: a BEGIN or END line is missing',
-  escaped: String.raw`is PEM with \n in place of its line breaks`,
-  joined: 'is PEM whose BEGIN and END markers are not on lines of their own',
-  content: 'is PEM whose content is incomplete or damaged',
+  'cut-off': 'contains truncated PEM data: a BEGIN or END line is missing',
+  escaped: String.raw`contains PEM data with a literal \n instead of line breaks`,
+  joined: 'contains PEM data whose BEGIN and END markers are not on separate lines',
+  content: 'contains incomplete or corrupted PEM data',
 }
 
 /** How the reader of a field treats a kind of damage, where that is known. */
@@ -64,8 +64,9 @@ export function valueProblems(keys: readonly string[], value: Sensitive<Json>): 
 /** `[core] fernet_key`: one key, or several with commas between them. */
 export function fernetKeyProblems(keys: readonly string[], value: Sensitive<Json>): FormatProblem[] {
   const text = value.reveal()
-  const hint = 'a Fernet key is 32 bytes in base64 (44 characters): `openssl rand -base64 32` makes one'
-  if (text === '') return at(keys, { severity: 'warning', text: 'is empty, so Airflow encrypts nothing', hint })
+  const hint = 'generate a Fernet key with `openssl rand -base64 32` (32 bytes in base64, 44 characters)'
+  if (text === '')
+    return at(keys, { severity: 'warning', text: 'is empty, so Airflow does not encrypt anything', hint })
   const parts = typeof text === 'string' ? text.split(',') : ['']
   const bad = parts.findIndex((part) => fernetKeyIn(part) === undefined)
   if (bad === -1) return []
@@ -90,7 +91,11 @@ function fernetKeyIn(text: string): string | undefined {
 function typeProblem(type: string): Problem | undefined {
   const known = normalizeConnType(type.toLowerCase())
   if (type === type.toLowerCase() || !hasHook(known)) return undefined
-  return { severity: 'error', text: 'has capital letters, so Airflow finds no hook for it', hint: `write ${known}` }
+  return {
+    severity: 'error',
+    text: 'contains upper-case letters, so Airflow cannot find a hook for it',
+    hint: `change it to ${known}`,
+  }
 }
 
 function extraProblems(type: string, key: string, value: Json): FormatProblem[] {
@@ -110,7 +115,7 @@ function extraProblems(type: string, key: string, value: Json): FormatProblem[] 
 
 const NOT_JSON: Problem = {
   severity: 'error',
-  text: 'is not a JSON object: the key file is cut off or was changed',
+  text: 'is not a JSON object: the key file is truncated or was modified',
   hint: WHOLE_FILE,
 }
 

@@ -73,7 +73,7 @@ export function parseVersion(text: string, what: keyof typeof NAMES): Version {
     throw new AirflowVersionError(
       'airflow-version-unreadable',
       text,
-      `${JSON.stringify(text)} is not a version of ${NAMES[what]}: write it as ${EXAMPLES[what]}`,
+      `invalid ${NAMES[what]} version ${JSON.stringify(text)}: expected a version such as ${EXAMPLES[what]}`,
     )
   }
   const version: Version = [
@@ -85,7 +85,7 @@ export function parseVersion(text: string, what: keyof typeof NAMES): Version {
   throw new AirflowVersionError(
     'airflow-version-unsupported',
     text,
-    `${NAMES[what]} ${text} is too old: 2.0.0 is the oldest that Plenum knows`,
+    `${NAMES[what]} ${text} is not supported: Plenum requires 2.0.0 or later`,
   )
 }
 
@@ -143,27 +143,27 @@ export function versionWarnings(airflow: string, provider: string): string[] {
       ? '2.10'
       : undefined
   if (needed !== undefined && !isAtLeast(airflowVersion, parseVersion(`${needed}.0`, 'airflow')))
-    warnings.push(`provider ${provider} needs Airflow ${needed} or newer`)
+    warnings.push(`provider ${provider} requires Airflow ${needed} or later`)
   const { requestsPerLookup } = providerOf(provider)
   // The Task SDK of 3.0 to 3.3.1 builds a new backend for every look-up.
   if (isAtLeast(airflowVersion, [3, 0, 0]) && !isAtLeast(airflowVersion, [3, 3, 2]))
     warnings.push(
-      `Airflow ${airflow} logs in to Vault again for every secret that a task reads, ${requestsPerLookup} requests each time with provider ${provider}; Airflow 3.3.2 with provider 4.8.1 makes 2 for the first and 1 for each other`,
+      `Airflow ${airflow} logs in to Vault again for every secret that a task reads (${requestsPerLookup} requests each with provider ${provider}); Airflow 3.3.2 with provider 4.8.1 needs 2 requests for the first secret and 1 for each additional secret`,
     )
   else if (requestsPerLookup !== 2)
     warnings.push(
-      `provider ${provider} makes 4 requests for the first secret of a process and 2 for each other; from 4.8.1 on it makes 2 and 1`,
+      `provider ${provider} makes 4 Vault requests for the first secret that a process reads and 2 for each additional secret; 4.8.1 and later need half as many`,
     )
   const [major, minor, patch] = providerVersion
   if (major === 4 && minor === 7 && patch === Number.POSITIVE_INFINITY)
     warnings.push(
-      `provider ${provider} can be 4.7.1, which reads the fields of a connection as they are, or 4.7.2, which reads them as JSON; declare the full version`,
+      `provider version ${provider} is ambiguous: 4.7.1 uses connection fields as stored, but 4.7.2 parses them as JSON; specify the full version`,
     )
   if (!isAtLeast(airflowVersion, [2, 10, 0]))
-    warnings.push(`Airflow ${airflow} is older than those that Plenum is tested with (2.11 and 3.3)`)
+    warnings.push(`Airflow ${airflow} is older than the versions that Plenum is tested with (2.11 and 3.3)`)
   if (isAtLeast(airflowVersion, [3, 4, 0]))
-    warnings.push(`Airflow ${airflow} is newer than those that Plenum is tested with (2.11 and 3.3)`)
+    warnings.push(`Airflow ${airflow} is newer than the versions that Plenum is tested with (2.11 and 3.3)`)
   if (isAtLeast(providerVersion, [4, 9, 0]))
-    warnings.push(`provider ${provider} is newer than those that Plenum is tested with (4.7 and 4.8)`)
+    warnings.push(`provider ${provider} is newer than the versions that Plenum is tested with (4.7 and 4.8)`)
   return warnings
 }

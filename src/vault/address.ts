@@ -7,7 +7,7 @@ export function parseAddress(address: string | undefined): string {
     throw badSetting('address', 'the Vault address must be a URL such as https://vault.example.com:8200')
   }
   if (url.username !== '' || url.password !== '' || url.search !== '' || url.hash !== '') {
-    throw badSetting('address', 'the Vault address may hold no user, password, query or fragment')
+    throw badSetting('address', 'the Vault address must not contain a user name, password, query or fragment')
   }
   return `${url.origin}${url.pathname}`.replace(/\/+$/, '')
 }

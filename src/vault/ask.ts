@@ -35,6 +35,6 @@ export async function askForChildren(client: VaultRequester, path: string, signa
   const odd = keys.findIndex((key) => !/^[^/]+\/?$/.test(key))
   if (odd === -1) return keys
   const call = { method: 'LIST', path, address: client.address } as const
-  const message = `LIST ${path}: name ${odd} in the answer from ${client.address} is not valid; is this a Vault?`
+  const message = `LIST ${path}: the response from ${client.address} contains an invalid name at index ${odd}; check that the address points to Vault`
   throw new VaultError('vault-malformed-answer', message, call)
 }

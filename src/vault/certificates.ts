@@ -52,14 +52,14 @@ async function readAuthorities(files: CertificateFiles, names: CertificateNames)
   const folder = files.caCertFolder
   const found = await reading('VAULT_CAPATH', folder, () => readdir(folder, { recursive: true, withFileTypes: true }))
   const paths = found.filter((entry) => !entry.isDirectory()).map((entry) => join(entry.parentPath, entry.name))
-  if (paths.length === 0) throw unusable('VAULT_CAPATH', folder, 'holds no files')
+  if (paths.length === 0) throw unusable('VAULT_CAPATH', folder, 'contains no files')
   const texts = await Promise.all(paths.sort().map((path) => readPem('VAULT_CAPATH', path)))
   return texts.join('\n')
 }
 
 async function readPem(variable: string, path: string): Promise<string> {
   const text = await reading(variable, path, () => Promise.resolve(textWithGaps({ bytes: readBytes(path) })))
-  if (!text.includes('-----BEGIN ')) throw unusable(variable, path, 'is not in PEM form')
+  if (!text.includes('-----BEGIN ')) throw unusable(variable, path, 'is not a PEM file')
   return text
 }
 

@@ -96,7 +96,7 @@ export class VaultClient implements LoginTransport {
     this.#tlsHint = options.tlsHint
     this.#addresses = [...new Set([this.address, ...(options.otherAddresses ?? []).map(parseAddress)])]
     if ((options.clientCert === undefined) !== (options.clientKey === undefined)) {
-      throw badSetting('clientCert', 'a client certificate and its key go together: give both or neither')
+      throw badSetting('clientCert', 'a client certificate and its key must be specified together')
     }
     this.pace = options.pace ?? fixedPace(atLeast('connections', options.connections ?? CONNECTIONS, 1))
     this.#sender = {
@@ -362,7 +362,7 @@ export class VaultClient implements LoginTransport {
   ): { error: unknown; retryable: boolean; elsewhere: boolean } {
     const where = `${call.method} ${call.path}`
     if (error.kind === 'aborted' && !deadline.signal.aborted) {
-      const text = `${where}: no answer from ${call.address} within ${TURN_MS} ms`
+      const text = `${where}: no response from ${call.address} within ${TURN_MS} ms`
       return { error: new VaultError('vault-timeout', text, call, { effect }), retryable: true, elsewhere: true }
     }
     if (error.kind === 'aborted')
@@ -371,7 +371,7 @@ export class VaultClient implements LoginTransport {
       const text =
         call.archive === 'wanted'
           ? `${where}: the snapshot is larger than 1 GiB`
-          : `${where}: the answer is larger than ${this.#maxResponseBytes} bytes and was dropped; raise maxResponseBytes if it should be`
+          : `${where}: the response is larger than ${this.#maxResponseBytes} bytes and was discarded; increase maxResponseBytes if this size is expected`
       return { error: new VaultError('vault-too-large', text, call, { effect }), retryable: false, elsewhere: false }
     }
     const failure = explainFailure(error.cause, error.sent, isRedirected ? "that node's api_addr" : this.#addressFrom)
@@ -390,9 +390,9 @@ export class VaultClient implements LoginTransport {
     if (!deadline.signal.aborted) return reason
     const advice =
       effect === 'unknown'
-        ? 'it may have been done: read before writing again'
-        : 'raise VAULT_CLIENT_TIMEOUT or try again'
-    const text = `${call.method} ${call.path}: no answer from ${call.address} within ${this.#timeFor(call)} ms; ${advice}`
+        ? 'the write may have succeeded, so check the current state before retrying'
+        : 'increase VAULT_CLIENT_TIMEOUT or try again'
+    const text = `${call.method} ${call.path}: no response from ${call.address} within ${this.#timeFor(call)} ms; ${advice}`
     return new VaultError('vault-timeout', text, call, { effect })
   }
 }
@@ -409,5 +409,5 @@ function isHarmless(error: ExchangeError): boolean {
 
 function atLeast(setting: string, value: number, least: number): number {
   if (Number.isFinite(value) && value >= least) return value
-  throw badSetting(setting, `${setting} must be a number of at least ${least}`)
+  throw badSetting(setting, `${setting} must be a number greater than or equal to ${least}`)
 }

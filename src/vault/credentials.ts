@@ -41,11 +41,12 @@ export function tokensOf(given: Credentials, now: () => number): TokenProvider {
   if (roleId !== undefined && secretId !== undefined && names.length === 2) {
     return appRoleToken({ mount: 'approle', roleId, secretId, now })
   }
-  const got = names.length === 0 ? 'it got none of them; is a variable not set?' : `it got ${names.join(' and ')}`
+  const got =
+    names.length === 0 ? 'none was provided, so check for unset environment variables' : `got ${names.join(' and ')}`
   throw new VaultUsageError(
     'vault-credentials',
     names.join(', '),
-    `a Vault client needs roleId and secretId as strings, or token as a string, or tokens, and nothing else: ${got}`,
+    `a Vault client requires exactly one kind of credentials: roleId and secretId (strings), token (a string), or tokens (a provider); ${got}`,
   )
 }
 

@@ -22,7 +22,7 @@ export class Deadline {
     this.#caller = caller
     this.#endsAt = timeoutMs > 0 ? now + timeoutMs : Number.POSITIVE_INFINITY
     if (timeoutMs > 0) {
-      const expire = (): void => this.#controller.abort(new DOMException('the time limit of the call', 'TimeoutError'))
+      const expire = (): void => this.#controller.abort(new DOMException('the call timed out', 'TimeoutError'))
       this.#timer = setTimeout(expire, Math.min(timeoutMs, MAX_TIMER_MS))
     }
     // Many calls under way share one signal. From the eleventh on, Node would print a warning about a leak.

@@ -50,7 +50,7 @@ export class Field {
     const value = this.#value
     return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0
       ? value
-      : this.refuse('a whole number')
+      : this.refuse('a non-negative integer')
   }
 
   items(): Field[] {
@@ -73,15 +73,15 @@ export class Field {
   time(): number {
     const text = this.string()
     const ms = /^\d{4}-\d\d-\d\dT/.test(text) ? Date.parse(text) : Number.NaN
-    return Number.isNaN(ms) ? this.refuse('a moment such as 2026-01-31T12:00:00Z') : ms
+    return Number.isNaN(ms) ? this.refuse('a timestamp such as 2026-01-31T12:00:00Z') : ms
   }
 
   /** Throws the error for a value that fails a check, here or in the caller. */
   refuse(expected: string): never {
     const { method, path, address } = this.#call
-    const field = this.#name === '' ? 'the answer' : `field ${this.#name} of the answer`
+    const field = this.#name === '' ? 'the body' : `field ${this.#name}`
     const found = describe(this.#value)
-    const message = `${method} ${path}: ${field} from ${address} should be ${expected} and is ${found}; is this a Vault, and is the mount of the right type?`
+    const message = `${method} ${path}: unexpected response from ${address}: ${field} should be ${expected} but is ${found}; check that the address points to Vault and that the mount has the right type`
     // A write that got a strange answer (a KV v1 mount takes a KV v2 body, say) may well have happened.
     const effect = method === 'GET' || method === 'LIST' ? 'none' : 'unknown'
     throw new VaultError('vault-malformed-answer', message, this.#call, { effect })

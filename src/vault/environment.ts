@@ -58,7 +58,7 @@ function parseBool(name: string, text: string | undefined): boolean | undefined 
 function parseSeconds(name: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined
   const ms = /^\d{1,9}$/.test(text) ? Number(text) * 1000 : sumUnits(text)
-  if (ms === undefined) throw unparsable(name, 'seconds or a duration such as 90s')
+  if (ms === undefined) throw unparsable(name, 'a number of seconds or a duration such as 90s')
   return ms
 }
 
@@ -69,5 +69,5 @@ function parseCount(name: string, text: string | undefined): number | undefined 
 }
 
 function unparsable(name: string, expected: string): VaultUsageError {
-  return new VaultUsageError('vault-setting', name, `${name} cannot be parsed: it must be ${expected}`)
+  return new VaultUsageError('vault-setting', name, `invalid ${name}: expected ${expected}`)
 }

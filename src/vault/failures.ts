@@ -20,38 +20,38 @@ export interface Failure {
 const PLACE = '<address>'
 
 const CONNECTION: Readonly<Record<string, string>> = {
-  ECONNREFUSED: `nothing listens there; start the server, or correct ${PLACE}`,
-  ENOTFOUND: `the name does not resolve; correct ${PLACE} or the DNS`,
-  EAI_AGAIN: 'the name server did not answer; check the DNS and try again',
+  ECONNREFUSED: `connection refused; start the server, or correct ${PLACE}`,
+  ENOTFOUND: `the host name could not be resolved; check ${PLACE} and your DNS settings`,
+  EAI_AGAIN: 'the DNS server did not respond; check your DNS settings and try again',
   EHOSTUNREACH: 'no route to the host; check the network or VPN',
   ENETUNREACH: 'no route to the network; check the network or VPN',
-  ETIMEDOUT: 'no answer to the connection; check the address and the firewall',
-  UND_ERR_CONNECT_TIMEOUT: 'no answer to the connection; check the address and the firewall',
-  ECONNRESET: 'the connection was reset; the server or a proxy on the way closed it',
-  EPIPE: 'the connection broke while sending; the server or a proxy on the way closed it',
-  UND_ERR_SOCKET: 'the connection broke before the answer was complete',
-  UND_ERR_DESTROYED: 'this client is closed',
-  UND_ERR_CLOSED: 'this client is closed',
+  ETIMEDOUT: 'the connection timed out; check the address and the firewall',
+  UND_ERR_CONNECT_TIMEOUT: 'the connection timed out; check the address and the firewall',
+  ECONNRESET: 'the connection was reset by the server or a proxy',
+  EPIPE: 'the server or a proxy closed the connection while the request was being sent',
+  UND_ERR_SOCKET: 'the connection was closed before the response was complete',
+  UND_ERR_DESTROYED: 'the client has already been closed',
+  UND_ERR_CLOSED: 'the client has already been closed',
 }
 
 const TRUST = 'set VAULT_CACERT to the PEM file of the CA that signed it'
 
 const TLS: Readonly<Record<string, string>> = {
   ERR_TLS_CERT_ALTNAME_INVALID:
-    "the server's certificate is for another name; use a name it lists, or set VAULT_TLS_SERVER_NAME to one",
-  SELF_SIGNED_CERT_IN_CHAIN: `the server's certificate comes from a CA that is not trusted here; ${TRUST}`,
+    "the server's certificate does not match the host name; use a name from the certificate in the address or in VAULT_TLS_SERVER_NAME",
+  SELF_SIGNED_CERT_IN_CHAIN: `the server's certificate is signed by an untrusted CA; ${TRUST}`,
   DEPTH_ZERO_SELF_SIGNED_CERT: "the server's certificate is self-signed; set VAULT_CACERT to its PEM file",
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: `the server's certificate comes from a CA that is not trusted here; ${TRUST}`,
-  UNABLE_TO_GET_ISSUER_CERT: `the server's certificate comes from a CA that is not trusted here; ${TRUST}`,
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: `the server's certificate comes from a CA that is not trusted here; ${TRUST}`,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: `the server's certificate is signed by an untrusted CA; ${TRUST}`,
+  UNABLE_TO_GET_ISSUER_CERT: `the server's certificate is signed by an untrusted CA; ${TRUST}`,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: `the server's certificate is signed by an untrusted CA; ${TRUST}`,
   CERT_HAS_EXPIRED: "the server's certificate has expired; renew it, and check this machine's clock",
   CERT_NOT_YET_VALID: "the server's certificate is not valid yet; check this machine's clock",
-  CERT_SIGNATURE_FAILURE: "the server's certificate was not signed by the CA that it names; check VAULT_CACERT",
-  ERR_SSL_WRONG_VERSION_NUMBER: 'the server does not speak TLS there; use http:// or the TLS port',
-  ERR_SSL_PACKET_LENGTH_TOO_LONG: 'the server does not speak TLS there; use http:// or the TLS port',
+  CERT_SIGNATURE_FAILURE: "the signature on the server's certificate does not match its issuing CA; check VAULT_CACERT",
+  ERR_SSL_WRONG_VERSION_NUMBER: 'the server does not use TLS on this port; use http:// or the TLS port',
+  ERR_SSL_PACKET_LENGTH_TOO_LONG: 'the server does not use TLS on this port; use http:// or the TLS port',
   ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED:
-    'the server wants a client certificate; set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY',
-  ERR_OSSL_X509_KEY_VALUES_MISMATCH: 'the client certificate and its key do not belong together',
+    'the server requires a client certificate; set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY',
+  ERR_OSSL_X509_KEY_VALUES_MISMATCH: 'the client certificate does not match its key',
 }
 
 /** Errors that come before the request is sent: there was never a usable connection. */
@@ -77,11 +77,11 @@ export function explainFailure(cause: unknown, sent: boolean, place = 'the addre
   const tls = lookUp(TLS, code)
   if (tls !== undefined) return { code: 'vault-tls', text: told(code, tls), retryable: false, beforeEffect: true }
   if (/^(?:ERR_(?:SSL|TLS|OSSL)_|CERT_|UNABLE_TO_|EPROTO$)/.test(code)) {
-    const text = told(code, `the TLS connection failed (${messageOf(cause)}); check the certificates on both sides`)
+    const text = told(code, `the TLS connection failed (${messageOf(cause)}); check the client and server certificates`)
     return { code: 'vault-tls', text, retryable: false, beforeEffect: true }
   }
   if (code.startsWith('HPE_')) {
-    const text = told(code, `what answers there does not speak HTTP/1.1; check the port in ${place}`)
+    const text = told(code, `the response is not valid HTTP/1.1; check the port in ${place}`)
     return { code: 'vault-malformed-answer', text, retryable: false, beforeEffect: false }
   }
   const text =

@@ -70,7 +70,11 @@ export function kvMount(client: VaultRequester, mount: string, options: KvMountO
     },
     conflict(path) {
       const call = { method: 'POST', path: inMount(mount, 'data', path), address: client.address } as const
-      return new VaultError('vault-cas-mismatch', `${mount}/${path}: someone wrote it meanwhile: read it again`, call)
+      return new VaultError(
+        'vault-cas-mismatch',
+        `${mount}/${path}: the secret was modified concurrently; read it again before writing`,
+        call,
+      )
     },
   }
 }

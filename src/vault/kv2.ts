@@ -123,14 +123,16 @@ export async function readFields<const Name extends string>(
   const secret = await readSecret(client, mount, path, { signal })
   const call = { method: 'GET', path: inMount(mount, 'data', path), address: client.address } as const
   const missing = (what: string): VaultError => new VaultError('vault-no-field', `${mount}/${path}: ${what}`, call)
-  if (secret.kind === 'absent') throw missing('there is no such secret')
-  if (secret.kind === 'deleted') throw missing(`its newest version, ${secret.version}, is deleted`)
+  if (secret.kind === 'absent') throw missing('secret not found')
+  if (secret.kind === 'deleted') throw missing(`the latest version (${secret.version}) is deleted`)
   const data = new Map(Object.entries(secret.data.reveal()))
   const fields = names.map((name) => {
     const value = data.get(name)
     if (typeof value === 'string') return [name, value]
     throw missing(
-      value === undefined ? `it has no field ${name}` : `its field ${name} is not text; readSecret returns it as it is`,
+      value === undefined
+        ? `field ${name} not found`
+        : `field ${name} is not a string; use readSecret to read other types`,
     )
   })
   return Object.fromEntries(fields)
@@ -338,7 +340,7 @@ function decodeVersion(name: string, version: Field): SecretVersion {
     ...(deletedBy ? { deletedBy } : {}),
     ...(deletedByEntity ? { deletedByEntity } : {}),
     ...(isRequested === undefined ? {} : { isDeletedByRequest: isRequested }),
-    version: /^[1-9]\d{0,14}$/.test(name) ? Number(name) : version.refuse('under the number of a version'),
+    version: /^[1-9]\d{0,14}$/.test(name) ? Number(name) : version.refuse('keyed by a version number'),
     createdAt: version.at('created_time').time(),
     deletedAt: deletion.string() === '' ? undefined : deletion.time(),
     destroyed: version.at('destroyed').boolean(),

@@ -83,6 +83,6 @@ function record(file: string, at: number): boolean {
 function heldBack(address: string, mount: string, file: string, refusedAt: number): VaultError {
   const path = `auth/${encodeFolder(mount)}/login`
   const until = `${new Date(refusedAt + PAUSE_MS).toISOString().slice(11, 19)} UTC`
-  const message = `POST ${path}: Vault refused this role ID and secret ID. To avoid locking the role, they are not sent again before ${until}. Install a new secret ID, or delete ${file} to retry now`
+  const message = `POST ${path}: Vault rejected this role ID and secret ID. To avoid locking out the role, they will not be retried until ${until}. Install a new secret ID, or delete ${file} to retry now`
   return new VaultError('vault-bad-request', message, { method: 'POST', path, address }, { status: 400 })
 }

@@ -23,25 +23,25 @@ export function encodeFolder(path: string): string {
 
 /** Encodes a name that may hold no `/`: of a policy or a role. */
 export function encodeName(name: string): string {
-  if (name.includes('/')) throw refused(name, 'a name may not hold "/"')
+  if (name.includes('/')) throw refused(name, 'a name must not contain "/"')
   return encodeSegment(name, name)
 }
 
 /** Refuses a path that `encodePath` cannot have made. `VaultClient.request` calls this as a last safeguard. */
 export function checkEncoded(path: string): void {
   if (!/^[\w\-.!~*'()%:@+,;=$&]+(?:\/[\w\-.!~*'()%:@+,;=$&]+)*$/.test(path)) {
-    throw refused(path, 'it is empty or not percent-encoded: use encodePath')
+    throw refused(path, 'it is empty or not percent-encoded; use encodePath')
   }
-  if (/(?:^|\/)(?:\.|%2e){1,2}(?:\/|$)/i.test(path)) throw refused(path, 'it has a relative segment')
+  if (/(?:^|\/)(?:\.|%2e){1,2}(?:\/|$)/i.test(path)) throw refused(path, 'it contains a "." or ".." segment')
 }
 
 function encodeSegment(segment: string, path: string): string {
-  if (segment === '') throw refused(path, 'it has an empty segment: no "/" at either end, no "//"')
-  if (segment === '.' || segment === '..') throw refused(path, 'it has a relative segment')
-  if (/\p{Surrogate}/u.test(segment)) throw refused(path, 'it holds half a surrogate pair')
+  if (segment === '') throw refused(path, 'it must not be empty, start or end with "/", or contain "//"')
+  if (segment === '.' || segment === '..') throw refused(path, 'it contains a "." or ".." segment')
+  if (/\p{Surrogate}/u.test(segment)) throw refused(path, 'it contains an unpaired Unicode surrogate')
   return encodeURIComponent(segment)
 }
 
 function refused(path: string, why: string): VaultUsageError {
-  return new VaultUsageError('vault-path', path, `the Vault path ${JSON.stringify(path)} cannot be used: ${why}`)
+  return new VaultUsageError('vault-path', path, `invalid Vault path ${JSON.stringify(path)}: ${why}`)
 }

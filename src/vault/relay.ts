@@ -57,7 +57,7 @@ export class Relay {
         const isHarmless = !error.sent || request.method === 'GET'
         if (others > 0 && isHarmless && error.kind === 'failed') continue
         const { code, text } = this.#explain(error)
-        const message = `cannot reach Vault at ${address}: ${text}${isHarmless ? '' : '; the write may have been done'}`
+        const message = `cannot reach Vault at ${address}: ${text}${isHarmless ? '' : '; the write may have succeeded'}`
         throw new VaultError(code, message, { ...request, address }, { effect: isHarmless ? 'none' : 'unknown' })
       }
     }
@@ -75,7 +75,7 @@ export class Relay {
     this.#nodes.leave(address)
     const second = active === undefined ? answered : await this.#send(active, request)
     if (second.location === undefined) return second
-    const message = `Vault at ${address} redirects to an address that is not declared as one of its nodes`
+    const message = `Vault at ${address} redirected to an address that is not one of its configured nodes`
     throw new VaultError('vault-unreachable', message, { ...request, address })
   }
 
@@ -110,9 +110,9 @@ export class Relay {
   }
 
   #explain({ kind, cause, sent }: ExchangeError): { readonly code: VaultErrorCode; readonly text: string } {
-    if (kind === 'aborted') return { code: 'vault-timeout', text: 'it did not answer in time' }
+    if (kind === 'aborted') return { code: 'vault-timeout', text: 'the request timed out' }
     if (kind === 'too-large')
-      return { code: 'vault-too-large', text: `its answer has more than ${MAX_ANSWER_BYTES} bytes` }
+      return { code: 'vault-too-large', text: `the response is larger than ${MAX_ANSWER_BYTES} bytes` }
     return explainFailure(cause, sent, this.#options.addressFrom)
   }
 }

@@ -51,13 +51,14 @@ export function readServiceFile(folder: string): ServiceFile {
   try {
     file = { ...JSON.parse(text) }
   } catch {
-    throw unusable(folder, SERVICE_FILE, 'is no JSON')
+    throw unusable(folder, SERVICE_FILE, 'is not valid JSON')
   }
-  if (file.format !== 1) throw unusable(folder, SERVICE_FILE, 'has a format that this version does not know')
+  if (file.format !== 1)
+    throw unusable(folder, SERVICE_FILE, 'has a format that this version of Plenum does not support')
   const texts = [file.mount, file.path, file.stamp, file.namespace ?? '', file.authority ?? '', file.clusterId ?? '']
   const lists = [texts, file.addresses, file.secrets, file.binary, file.withheld, file.sources]
   if (!lists.every((list) => Array.isArray(list) && list.every((one) => typeof one === 'string')))
-    throw unusable(folder, SERVICE_FILE, 'is damaged')
+    throw unusable(folder, SERVICE_FILE, 'is corrupted')
   return file as ServiceFile
 }
 
@@ -114,7 +115,7 @@ async function refuseOtherVault(folder: string, connection: Omit<VaultClientOpti
   if (connection.addressFrom !== 'VAULT_ADDR' || addresses.includes(connection.address)) return
   const known = clusterId === undefined ? await clusterIdsAt(addresses, connection) : [clusterId]
   if (known.length === 0 || known.includes((await readClusterId(connection)) ?? '')) return
-  const message = `VAULT_ADDR leads to another Vault than the one that issued ${folder}, or hides sys/seal-status; unset or correct it`
+  const message = `VAULT_ADDR points to a different Vault than the one that issued the credentials in ${folder}, or sys/seal-status is blocked at that address; unset or correct VAULT_ADDR`
   throw new VaultUsageError('vault-setting', 'VAULT_ADDR', message)
 }
 
@@ -123,11 +124,16 @@ export function readIn(folder: string, name: string): string {
   try {
     return textWithGaps({ bytes: readBytes(join(folder, name)) }).trim()
   } catch (cause) {
-    throw unusable(folder, name, 'is missing, or this user may not read it', cause)
+    throw unusable(folder, name, 'is missing or not readable by the current user', cause)
   }
 }
 
 function unusable(folder: string, name: string, why: string, cause?: unknown): VaultUsageError {
   const path = join(folder, name)
-  return new VaultUsageError('vault-setting', path, `${path} ${why}; \`plenum up\` writes it for each project`, cause)
+  return new VaultUsageError(
+    'vault-setting',
+    path,
+    `${path} ${why}; run \`plenum up\` to generate this file for each project`,
+    cause,
+  )
 }

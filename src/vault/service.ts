@@ -59,7 +59,7 @@ export async function openSecrets(options: ServiceOptions = {}): Promise<Service
     throw new VaultUsageError(
       'vault-setting',
       'credentials',
-      "name the project's credential folder in credentials or PLENUM_CREDENTIALS",
+      "no credential folder specified: set the credentials option or PLENUM_CREDENTIALS to the project's credential folder",
     )
   const client = await serviceClient(folder, env)
   return followSecrets({ client, describe: () => readServiceFile(folder), ownsToken: true }, options)
@@ -121,7 +121,7 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
     get(secret, field) {
       const found = held.find((one) => one.secret === secret && one.field === field)
       if (found !== undefined) return found.value.reveal()
-      throw new VaultUsageError('vault-path', secret, `this service has no secret ${secret} with a field ${field}`)
+      throw new VaultUsageError('vault-path', secret, `secret ${secret} with field ${field} not found for this service`)
     },
     close: () => (closing ??= leave()),
   }
@@ -140,7 +140,7 @@ async function readAll(
       const call = { method: 'GET', path: inMount(mount, 'data', place), address: client.address } as const
       throw new VaultError(
         'vault-no-field',
-        `${mount}/${place} is ${read.kind}; \`plenum plan\` shows what Vault lacks`,
+        `${mount}/${place} is ${read.kind}; run \`plenum plan\` to see what is missing from Vault`,
         call,
       )
     }

@@ -9,7 +9,11 @@ export async function saveSnapshot(client: VaultClient, signal?: AbortSignal): P
   const { archive } = await client.request('GET', PATH, { archive: 'wanted', signal })
   if (archive !== undefined) return archive
   const { address } = client
-  throw new VaultError('vault-unsupported', `${address} gives no snapshot`, { method: 'GET', path: PATH, address })
+  throw new VaultError('vault-unsupported', `${address} did not return a snapshot`, {
+    method: 'GET',
+    path: PATH,
+    address,
+  })
 }
 
 /** Replaces everything, some seconds after it has answered. `force` also takes a snapshot that other keys have sealed. */

@@ -181,7 +181,7 @@ function readToken(path: string): Sensitive<string> {
   try {
     text = textWithGaps({ bytes: readBytes(path) }).trim()
   } catch (error) {
-    const message = `the token file ${path} cannot be read; check its path and permissions`
+    const message = `cannot read the token file ${path}; check its path and permissions`
     throw new VaultUsageError('vault-setting', path, message, error)
   }
   checkToken(text, path)
@@ -190,6 +190,6 @@ function readToken(path: string): Sensitive<string> {
 
 function checkToken(text: string, subject: string): void {
   if (isToken(text)) return
-  const why = text === '' ? 'is empty' : 'holds spaces, line breaks or characters outside ASCII'
+  const why = text === '' ? 'is empty' : 'contains spaces, line breaks or non-ASCII characters'
   throw new VaultUsageError('vault-setting', subject, `the token (${subject}) ${why}`)
 }

@@ -158,7 +158,7 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
   /** undici calls this with a connected socket in hand, right before it writes the head of the request. */
   onRequestStart(controller: Dispatcher.DispatchController): void {
     if (this.settled) {
-      controller.abort(new Error('the call has ended'))
+      controller.abort(new Error('the call was aborted'))
       return
     }
     this.#controller = controller
@@ -200,7 +200,7 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
     const sent = this.#controller !== undefined
     this.#reject(new ExchangeError(kind, sent, cause))
     this.#chunks = []
-    if (kind !== 'failed') this.#controller?.abort(new Error('the call has ended'))
+    if (kind !== 'failed') this.#controller?.abort(new Error('the call was aborted'))
   }
 
   #settle(): boolean {

@@ -69,7 +69,7 @@ function classify(name: string, value: string): Classification {
   return tree === undefined ? classifyText(name, value) : classifyTree(name, tree)
 }
 
-const SWITCH: Classification = { kind: 'configuration', because: 'the value is a switch' }
+const SWITCH: Classification = { kind: 'configuration', because: 'the value is a boolean' }
 
 function classifyText(name: string, value: string): Classification {
   const secret = secretShape(name, value)
@@ -84,17 +84,17 @@ function classifyText(name: string, value: string): Classification {
   if (meaning?.isIdentifier !== true && looksRandom(value))
     return { kind: 'secret', because: 'the value is long and looks random' }
   if (meaning !== undefined) return { kind: 'configuration', because: meaning.because }
-  if (isUuid(value)) return { kind: 'unknown', because: 'the value is a UUID, which may be an id or a key' }
-  return { kind: 'unknown', because: 'neither its name nor its value tells' }
+  if (isUuid(value)) return { kind: 'unknown', because: 'the value is a UUID, which could be an ID or a key' }
+  return { kind: 'unknown', because: 'neither the name nor the value shows whether it is a secret' }
 }
 
 function classifyTree(name: string, tree: Json): Classification {
   const [found] = findSecrets(name, tree)
   if (found !== undefined)
-    return { kind: 'secret', because: 'the value is JSON with a secret in it', holds: found.holds }
+    return { kind: 'secret', because: 'the value is JSON that contains a secret', holds: found.holds }
   if (scalarsOf(tree).every((scalar) => classifyScalar(name, scalar).kind === 'configuration'))
-    return { kind: 'configuration', because: 'the value is JSON that holds settings' }
-  return { kind: 'unknown', because: 'the value is JSON, and nothing in it tells' }
+    return { kind: 'configuration', because: 'the value is JSON that contains only settings' }
+  return { kind: 'unknown', because: 'the value is JSON that may or may not contain a secret' }
 }
 
 type Scalar = Exclude<Json, object>

@@ -23,14 +23,14 @@ interface NameMeaning {
 const WELL_KNOWN: ReadonlyMap<string, NameMeaning> = new Map<string, NameMeaning>([
   [
     'AWS_ACCESS_KEY_ID',
-    { kind: 'secret', because: 'the name is the other half of AWS_SECRET_ACCESS_KEY', outweighs: 'likely' },
+    { kind: 'secret', because: 'the name is the ID that goes with AWS_SECRET_ACCESS_KEY', outweighs: 'likely' },
   ],
-  ['AWS_SESSION_TOKEN', { kind: 'secret', because: 'the name is one of an AWS key', outweighs: 'likely' }],
-  ['VAULT_SECRET_ID', { kind: 'secret', because: 'the name is one of a Vault login', outweighs: 'likely' }],
-  ['VAULT_ROLE_ID', { kind: 'secret', because: 'the name is one of a Vault login', outweighs: 'likely' }],
-  ['GOOGLE_APPLICATION_CREDENTIALS', { kind: 'configuration', because: 'the name is that of a path to a file' }],
-  ['AWS_SHARED_CREDENTIALS_FILE', { kind: 'configuration', because: 'the name is that of a path to a file' }],
-  ['SSH_AUTH_SOCK', { kind: 'configuration', because: 'the name is that of a socket' }],
+  ['AWS_SESSION_TOKEN', { kind: 'secret', because: 'the name refers to an AWS credential', outweighs: 'likely' }],
+  ['VAULT_SECRET_ID', { kind: 'secret', because: 'the name refers to a Vault credential', outweighs: 'likely' }],
+  ['VAULT_ROLE_ID', { kind: 'secret', because: 'the name refers to a Vault credential', outweighs: 'likely' }],
+  ['GOOGLE_APPLICATION_CREDENTIALS', { kind: 'configuration', because: 'the name refers to a file path' }],
+  ['AWS_SHARED_CREDENTIALS_FILE', { kind: 'configuration', because: 'the name refers to a file path' }],
+  ['SSH_AUTH_SOCK', { kind: 'configuration', because: 'the name refers to a socket' }],
 ])
 
 /** Working directories of a shell. In lower case `pwd` is a password. */
@@ -90,16 +90,15 @@ export function isSecretName(name: string): boolean {
 }
 
 export function nameMeaning(name: string): NameMeaning | undefined {
-  if (SHELL.has(name)) return { kind: 'configuration', because: "the name is the shell's own" }
+  if (SHELL.has(name)) return { kind: 'configuration', because: 'the name is a standard shell variable' }
   const known = WELL_KNOWN.get(name.toUpperCase())
   if (known !== undefined) return known
   const parts = normalise(name).split('_')
-  if (namesSecret(parts))
-    return { kind: 'secret', because: 'the name is one of a secret', outweighs: outweighed(parts) }
+  if (namesSecret(parts)) return { kind: 'secret', because: 'the name suggests a secret', outweighs: outweighed(parts) }
   const last = parts.at(-1) ?? ''
   const isIdentifier = IDENTIFIERS.has(last)
   if (!isIdentifier && !CONFIGURATION_WORDS.has(last)) return undefined
-  return { kind: 'configuration', because: 'the name is one of a setting', isIdentifier, isFolder: FOLDERS.has(last) }
+  return { kind: 'configuration', because: 'the name suggests a setting', isIdentifier, isFolder: FOLDERS.has(last) }
 }
 
 function namesSecret(parts: readonly string[]): boolean {

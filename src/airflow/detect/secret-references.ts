@@ -12,8 +12,8 @@ export interface StandIn {
   readonly hint: string
 }
 
-const IMPORT_COPY = 'import that copy, then delete it'
-const BY_HAND = 'store the real value with `plenum add`, or copy it from its Vault with `plenum import vault`'
+const IMPORT_COPY = 'import the copy, then delete it'
+const BY_HAND = 'store the real value with `plenum add`, or copy it from the source Vault with `plenum import vault`'
 
 export const ARGO_PLACEHOLDER: StandIn = { what: 'an Argo CD Vault plugin placeholder', hint: BY_HAND }
 
@@ -23,7 +23,7 @@ export const TEMPLATE: StandIn = {
 }
 export const VARIABLE_REFERENCE: StandIn = {
   what: 'a ${NAME} placeholder',
-  hint: 'fill it in first, as in `envsubst < FILE | plenum import SOURCE -`, or store the value with `plenum add`',
+  hint: 'substitute the variables first (`envsubst < FILE | plenum import SOURCE -`), or store the value with `plenum add`',
 }
 
 const STAND_INS: readonly (readonly [RegExp, StandIn])[] = [
@@ -31,7 +31,7 @@ const STAND_INS: readonly (readonly [RegExp, StandIn])[] = [
     /ENC\[AES256_GCM,/,
     {
       what: 'SOPS ciphertext',
-      hint: 'name the encrypted file, with its `sops` section, in `plenum import helm FILE` or `plenum import env-file FILE`',
+      hint: 'pass the whole encrypted file, including its `sops` section, to `plenum import helm FILE` or `plenum import env-file FILE`',
     },
   ],
   [
@@ -43,14 +43,14 @@ const STAND_INS: readonly (readonly [RegExp, StandIn])[] = [
   ],
   [
     /(?:^|[\s"':=])encrypted:[A-Za-z0-9+/]{20}/,
-    { what: 'dotenvx ciphertext', hint: `make a decrypted copy with \`dotenvx decrypt --stdout\`, ${IMPORT_COPY}` },
+    { what: 'dotenvx ciphertext', hint: `create a decrypted copy with \`dotenvx decrypt --stdout\`, ${IMPORT_COPY}` },
   ],
   [/<(?:path:[^<>#]{1,500}#|(?:secret|vault):[^<>~]{1,500}~)[^<>]{1,500}>/, ARGO_PLACEHOLDER],
   [
     /(?<![A-Za-z])(?:secret)?ref\+[a-z][a-z0-9]{0,40}:\/\//,
     {
       what: 'a vals reference',
-      hint: `make a resolved copy with \`vals eval -f FILE\`, ${IMPORT_COPY}; or store the value with \`plenum add\``,
+      hint: `store the value with \`plenum add\`, or create a resolved copy with \`vals eval -f FILE\`, ${IMPORT_COPY}`,
     },
   ],
   [
@@ -69,7 +69,7 @@ const STAND_INS: readonly (readonly [RegExp, StandIn])[] = [
   ],
   [
     /(?<![\w+.-])op:\/\/[^/\n]{1,200}\/[^/\n]{1,200}\/\S/,
-    { what: 'a 1Password reference', hint: `make a resolved copy with \`op inject -i FILE\`, ${IMPORT_COPY}` },
+    { what: 'a 1Password reference', hint: `create a resolved copy with \`op inject -i FILE\`, ${IMPORT_COPY}` },
   ],
 ]
 

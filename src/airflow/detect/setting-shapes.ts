@@ -70,10 +70,10 @@ const CERTAIN: readonly Shape[] = [
     /^[\w+.:-]+:\/\/(?:[\w.-]*|\[[\da-fA-F:]+\])(?::\d+)?(?:[/?][^\s@]*)?$/,
   ),
   matching('the value is a path', /^(?:~|\.{1,2})?(?:\/[\w.@+-]+){2,}\/?$/),
-  matching('the value is a path to a file', /^(?:~?\/)?(?:[\w.-]+\/)+[\w.-]+\.[a-z][a-z\d]{1,8}$/),
-  matching('the value is a host and its port', /^(?:localhost|[a-z\d]+(?:[.-][a-z\d]+)+):\d{2,5}$/i),
+  matching('the value is a file path', /^(?:~?\/)?(?:[\w.-]+\/)+[\w.-]+\.[a-z][a-z\d]{1,8}$/),
+  matching('the value is a host and port', /^(?:localhost|[a-z\d]+(?:[.-][a-z\d]+)+):\d{2,5}$/i),
   matching('the value is a list of paths', /^(?:\/[\w.@+-]+)+(?::(?:\/[\w.@+-]+)+)+$/),
-  matching('the value is a network', /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/),
+  matching('the value is a CIDR range', /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/),
 ]
 
 /** Values with an id in them that may look random: that of a shared folder, a cluster or a subnet. */
@@ -83,12 +83,15 @@ const WITH_IDS: readonly Shape[] = [
     'the value is a host',
     /^(?:localhost|\d{1,3}(?:\.\d{1,3}){3}|(?:[a-z\d](?:[a-z\d-]*[a-z\d])?\.)+[a-z]{2,12}|\[[\da-f:]+\])(?::\d{1,5})?$/i,
   ),
-  matching('the value is the id of a cloud resource', /^[a-z]{1,12}-[\da-f]{8,17}$/),
+  matching('the value is a cloud resource ID', /^[a-z]{1,12}-[\da-f]{8,17}$/),
 ]
 
 const LIKELY: readonly Shape[] = [
-  matching('the value is a switch', /^(?:y|n|enabled?|disabled?|none|null|default|auto)$/i),
-  matching('the value is a host and its port', /^[a-z][a-z\d_-]*:\d{2,5}$/i),
+  matching(
+    'the value is a keyword such as enabled, none or auto',
+    /^(?:y|n|enabled?|disabled?|none|null|default|auto)$/i,
+  ),
+  matching('the value is a host and port', /^[a-z][a-z\d_-]*:\d{2,5}$/i),
   matching('the value is an image name', /^(?:[\w.-]+(?::\d+)?\/)?[a-z\d._-]+(?:\/[a-z\d._-]+)*:[\w.-]{1,40}$/),
   matching('the value is a number', /^[-+]?\d{1,12}(?:\.\d{1,12})?$/),
   matching('the value is a duration or a size', /^\d{1,9}(?:\.\d+)?\s?(?:ms|s|m|h|d|w|[kmgt]i?b?|%)$/i),
@@ -99,7 +102,7 @@ const LIKELY: readonly Shape[] = [
   matching('the value is a version', /^v?\d+\.\d+(?:\.\d+)*(?:[-+.]?(?:alpha|beta|rc|dev|post)?[.\d]*)?$/i),
   matching('the value is a log level', /^(?:trace|debug|info|notice|warn|warning|error|critical|fatal)$/i),
   matching(
-    'the value names an environment',
+    'the value is an environment name',
     /^(?:dev|develop|development|local|test|testing|qa|int|stage|staging|uat|pre-?prod|prod|production|sandbox|demo)$/i,
   ),
   matching(
