@@ -1,16 +1,16 @@
 /**
- * Checks that connection ids and variable keys work everywhere Airflow uses them: in Vault, environment variables,
- * templates, the command line and the REST API. All of these accept `[A-Za-z0-9_.-]{1,200}`.
+ * Checks that connection IDs and variable keys work everywhere Airflow uses them: in Vault, environment variables,
+ * templates, the CLI and the REST API. All of these accept `[A-Za-z0-9_.-]{1,200}`.
  *
- * This check protects no secret: Airflow does not check the ids that tasks ask for, and an id with `..` leads out of
- * its folder in Vault. Only the Vault policy protects.
+ * This check is not a security boundary. Airflow does not validate the IDs that tasks request, and an ID that contains
+ * `..` can escape its folder in Vault. Only the Vault policy restricts access.
  */
 
 export interface IdFinding {
   readonly severity: 'error' | 'warning'
-  /** What is wrong. Messages put it after a colon. */
+  /** Describes the problem. Shown after a colon in messages. */
   readonly text: string
-  /** What to do. */
+  /** Describes how to fix the problem. */
   readonly hint: string
 }
 
@@ -43,8 +43,8 @@ export function checkVariableKey(key: string): IdFinding | undefined {
 }
 
 /**
- * The environment variable that Airflow reads when Vault has no such connection. It is in upper case, so that two ids
- * which differ only in case share it.
+ * Returns the environment variable that Airflow falls back to if the connection is not in Vault. The name is upper
+ * case, so IDs that differ only in case share the same variable.
  */
 export function connectionEnvName(id: string): string {
   return `AIRFLOW_CONN_${id.toUpperCase()}`

@@ -1,17 +1,17 @@
 /**
- * Tells what Airflow would read from a secret in Vault. This reproduces both generations of Airflow's VaultBackend
- * without Python, and was checked against provider 4.7.1 on Airflow 2.11.2 and 4.8.4 on 3.3.2.
+ * Predicts what Airflow would read from a secret in Vault. This reproduces both generations of Airflow's VaultBackend
+ * without Python, and was checked against provider 4.7.1 on Airflow 2.11.2 and provider 4.8.4 on Airflow 3.3.2.
  *
- * Invariant: the reason of a `lost` secret never holds a value. It may hold the names of unknown keys.
+ * Invariant: the reason for a `lost` result never contains a value. It may contain the names of unknown keys.
  *
- * The parts of one Airflow (server model, Task SDK) read some secrets differently, and so do Airflow 2 and 3. If one of
- * them fails, the result is `lost`, because hubs get upgraded and their tasks have to work:
- * - an `extra` that is not a JSON object: Airflow 3 raises, Airflow 2 warns and returns an empty one;
- * - `team_name` as a key: the server model of Airflow 3.2 and later accepts it, everything else raises;
- * - a `conn_type` that is not text: it is passed on, or raises, and no hook is found for it;
- * - a variable whose value is not text: the backend passes it on, but JSON parsing and the Execution API fail.
+ * Some secrets are read differently by Airflow's server model and its Task SDK, or by Airflow 2 and 3. If any of them
+ * fails, the result is `lost`, because a hub's tasks must keep working after an upgrade:
+ * - `extra` is not a JSON object: Airflow 3 raises, while Airflow 2 warns and returns an empty object.
+ * - There is a `team_name` key: only the server model of Airflow 3.2 and later accepts it.
+ * - `conn_type` is not a string: Airflow raises or passes it on, and no hook is found for it.
+ * - A variable's value is not a string: the backend passes it on, but JSON parsing and the Execution API fail.
  *
- * A connection without a type is not `lost`: Airflow up to 3.3.2 reads it.
+ * A connection without a type is not `lost`, because Airflow up to 3.3.2 reads it.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import {
@@ -30,12 +30,12 @@ import { hasSpilledPassword } from './spilled-password.ts'
 import { parseConnectionUri } from './uri.ts'
 
 /**
- * How a version of the provider turns a stored secret into a connection. `constructor`: up to 4.7.1 it calls
- * `Connection(conn_id, **secret)`. `json`: from 4.7.2 on it calls `from_json`.
+ * How a provider version converts a stored secret into a connection. `constructor`: versions up to 4.7.1 call
+ * `Connection(conn_id, **secret)`. `json`: 4.7.2 and later call `from_json`.
  */
 export type ProviderGeneration = 'constructor' | 'json'
 
-/** Like `Connection`, but a field may hold any JSON: Airflow passes most stored values on without checking them. */
+/** Like `Connection`, but fields can contain any JSON, because Airflow does not validate most stored values. */
 export interface ReadConnection {
   readonly connId: string
   readonly connType?: Json | undefined
@@ -44,7 +44,7 @@ export interface ReadConnection {
   readonly login?: Json | undefined
   readonly password?: Sensitive<string> | undefined
   readonly schema?: Json | undefined
-  /** With `constructor` a port that is text stays text, which some drivers refuse. */
+  /** With the `constructor` generation, a port stored as a string stays a string, which some drivers reject. */
   readonly port?: Json | undefined
   readonly extra?: Sensitive<JsonObject> | undefined
 }
@@ -116,8 +116,8 @@ function readRecord(connId: string, record: JsonObject, generation: ProviderGene
 }
 
 /**
- * Whether there are other fields besides a `uri`, which Airflow refuses. The constructor looks at their values. The
- * Task SDK looks at their keys, but `from_json` has removed some empty fields before.
+ * Checks whether `uri` is combined with other fields, which Airflow rejects. The constructor checks for non-empty
+ * values. The Task SDK checks for the presence of keys, after `from_json` has removed some empty fields.
  */
 function mixesUri({ uri, ...fields }: JsonObject, generation: ProviderGeneration): boolean {
   if (generation === 'constructor') {
@@ -131,7 +131,7 @@ function mixesUri({ uri, ...fields }: JsonObject, generation: ProviderGeneration
 function readFields(connId: string, record: JsonObject, generation: ProviderGeneration): AirflowReading {
   const { conn_type, description, host, login, password, schema } = record
   if (!isFalsy(conn_type) && typeof conn_type !== 'string') return lost('the "conn_type" field is not a string')
-  // The model encrypts the password, which has to be text for that.
+  // Airflow's model encrypts the password, so it must be a string.
   if (!isFalsy(password) && typeof password !== 'string') return lost('the "password" field is not a string')
   const extra = readExtra(record['extra'])
   if (extra === undefined) return lost(NO_OBJECT)
@@ -152,7 +152,7 @@ function readFields(connId: string, record: JsonObject, generation: ProviderGene
   }
 }
 
-/** Returns the fields that `from_json` converts, or the reason why it raises. */
+/** Returns the fields that `from_json` converts, or the reason why it would raise an exception. */
 function readTyped({ conn_type, port }: JsonObject): Pick<ReadConnection, 'connType' | 'port'> | string {
   const number = port === undefined || isFalsy(port) ? 'none' : pythonInt(port)
   if (number === undefined) return 'the "port" field is not a number'
@@ -162,7 +162,7 @@ function readTyped({ conn_type, port }: JsonObject): Pick<ReadConnection, 'connT
   }
 }
 
-/** Returns undefined for a value that is neither an object nor the JSON text of one. */
+/** Parses `extra`. Returns undefined if the value is neither an object nor a string that contains a JSON object. */
 function readExtra(value: Json | undefined): JsonObject | 'none' | undefined {
   if (value === undefined || isFalsy(value)) return 'none'
   const parsed = typeof value === 'string' ? parseJsonText(value)?.value : value

@@ -1,18 +1,18 @@
-/** How a process of Airflow is started so that it runs the code of one team alone. Pure. */
+/** Builds the command and settings for an Airflow process that runs only one team's code. Pure. */
 import { type AirflowSetting, AirflowSettingsError } from './settings.ts'
 import { isAtLeast, parseVersion } from './versions.ts'
 
 export type ProcessKind = 'worker' | 'dag-processor' | 'triggerer'
 
 export interface TeamProcess {
-  /** The arguments of `airflow`. */
+  /** The arguments for the `airflow` command. */
   readonly command: readonly string[]
   readonly settings: readonly AirflowSetting[]
-  /** What has to be true elsewhere, so that the team's code comes to this process. */
+  /** Describes the additional setup required to route the team's code to this process. */
   readonly needs: string
 }
 
-/** @throws {AirflowSettingsError} if this Airflow has one such process for all teams. */
+/** @throws {AirflowSettingsError} if this Airflow version cannot run a separate process of this kind for each team. */
 export function teamProcess(kind: ProcessKind, team: string, airflowVersion: string): TeamProcess {
   const version = parseVersion(airflowVersion, 'airflow')
   if (kind === 'worker')
@@ -29,7 +29,7 @@ export function teamProcess(kind: ProcessKind, team: string, airflowVersion: str
         needs: `the team's DAGs must be in a bundle named ${team}`,
       }
     return {
-      // This is the folder of Airflow's image. Unlike other commands, this one does not replace the word DAGS_FOLDER.
+      // Use the DAG folder of Airflow's image. Unlike other commands, `dag-processor` does not expand DAGS_FOLDER.
       command: [kind, '--subdir', `/opt/airflow/dags/${team}`],
       settings: [{ section: 'scheduler', key: 'standalone_dag_processor', value: 'True' }],
       needs:

@@ -1,4 +1,4 @@
-/** Checks the address of a Vault server, and throws a VaultUsageError for one that cannot be used. Pure. */
+/** Validates a Vault server address, and throws a VaultUsageError if it is invalid. Pure. */
 import { VaultUsageError } from './errors.ts'
 
 export function parseAddress(address: string | undefined): string {

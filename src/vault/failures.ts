@@ -1,18 +1,18 @@
 /**
- * Explains why a request got no answer: turns the error codes of the system, of TLS and of undici into a sentence with
- * advice. Pure.
+ * Explains why a request got no response, by converting system, TLS and undici error codes into messages with advice.
+ * Pure.
  *
- * For a code that is not in the tables, the text has the code and the error's own message.
+ * For codes that are not in the tables, the message contains the code and the original error message.
  */
 import type { VaultErrorCode } from './errors.ts'
 
 export interface Failure {
   readonly code: VaultErrorCode
-  /** What happened and what to do next, to be put after the address. */
+  /** What happened and how to fix it. Shown after the server's address. */
   readonly text: string
-  /** Whether another attempt may go better: not after a certificate was refused. */
+  /** Whether a retry may succeed. False after a certificate error, for example. */
   readonly retryable: boolean
-  /** True when the failure itself proves that the server did nothing. */
+  /** True if the failure guarantees that the server did not process the request. */
   readonly beforeEffect: boolean
 }
 
@@ -54,7 +54,7 @@ const TLS: Readonly<Record<string, string>> = {
   ERR_OSSL_X509_KEY_VALUES_MISMATCH: 'the client certificate does not match its key',
 }
 
-/** Errors that come before the request is sent: there was never a usable connection. */
+/** Errors that occur before a connection is available, so the request cannot have been sent. */
 const NEVER_CONNECTED: ReadonlySet<string> = new Set([
   'ECONNREFUSED',
   'ENOTFOUND',
@@ -69,8 +69,8 @@ const NEVER_CONNECTED: ReadonlySet<string> = new Set([
 const CLOSED: ReadonlySet<string> = new Set(['UND_ERR_DESTROYED', 'UND_ERR_CLOSED'])
 
 /**
- * `sent`: whether the transport had a connection to write to when it failed. `place`: the setting to correct when the
- * address is wrong, such as `VAULT_ADDR`.
+ * Explains a connection error. `sent` is whether the transport had an open connection when it failed. `addressFrom` is
+ * the setting to correct if the address is wrong, such as `VAULT_ADDR`.
  */
 export function explainFailure(cause: unknown, sent: boolean, place = 'the address'): Failure {
   const code = codeOf(cause)
@@ -90,7 +90,10 @@ export function explainFailure(cause: unknown, sent: boolean, place = 'the addre
   return { code: 'vault-unreachable', text: told(code, text), retryable: !CLOSED.has(code), beforeEffect }
 }
 
-/** Node tries every IP address of a name and throws one AggregateError: the first error with a code stands for all. */
+/**
+ * Returns the error's code. Node tries every IP address of a host and throws an AggregateError, in which case the first
+ * code is used.
+ */
 function codeOf(cause: unknown): string {
   if (typeof cause !== 'object' || cause === null) return ''
   if ('code' in cause && typeof cause.code === 'string') return cause.code

@@ -1,8 +1,8 @@
 /**
- * Encodes mounts, paths and names for URLs below `/v1/`.
+ * Encodes mounts, paths and names for URLs under `/v1/`.
  *
- * Invariant: an encoded path stays below the prefix that it is appended to, whatever the text was: no empty segment, no
- * `.` and `..`, no query, no fragment, and no new separator once the server has percent-decoded the path.
+ * Invariant: for any input, an encoded path cannot escape the prefix that it is appended to. It contains no empty, `.`
+ * or `..` segments, no query and no fragment, and gains no extra separators when the server percent-decodes it.
  */
 import { VaultUsageError } from './errors.ts'
 
@@ -14,20 +14,21 @@ export function encodePath(path: string): string {
     .join('/')
 }
 
-/**
- * Like `encodePath`; one `/` at the end is allowed and dropped, as mounts (`secret/`) and folders (`a/b/`) are written.
- */
+/** Like `encodePath`, but accepts and removes one trailing `/`, as used in mounts (`secret/`) and folders (`a/b/`). */
 export function encodeFolder(path: string): string {
   return encodePath(path.endsWith('/') ? path.slice(0, -1) : path)
 }
 
-/** Encodes a name that may hold no `/`: of a policy or a role. */
+/** Encodes a name that must not contain `/`, such as a policy or role name. */
 export function encodeName(name: string): string {
   if (name.includes('/')) throw refused(name, 'a name must not contain "/"')
   return encodeSegment(name, name)
 }
 
-/** Refuses a path that `encodePath` cannot have made. `VaultClient.request` calls this as a last safeguard. */
+/**
+ * Throws if the path could not have been produced by `encodePath`. `VaultClient.request` calls this as a final
+ * safeguard.
+ */
 export function checkEncoded(path: string): void {
   if (!/^[\w\-.!~*'()%:@+,;=$&]+(?:\/[\w\-.!~*'()%:@+,;=$&]+)*$/.test(path)) {
     throw refused(path, 'it is empty or not percent-encoded; use encodePath')

@@ -1,16 +1,17 @@
 /**
- * Decides what an HTTP answer means: data, absence (a 404 without error texts), or one of the error codes. Pure.
+ * Interprets an HTTP response as data, as "not found" (a 404 without error messages), or as an error code. Pure.
  *
- * Invariant: error texts of the server pass through `redact` before they get into an error. Data never get into one.
+ * Invariant: the server's error messages pass through `redact` before they are included in an error. Response data is
+ * never included.
  */
 import { type Json, parseExactJson } from '../base/sensitive/index.ts'
 import { type VaultCall, type VaultEffect, VaultError, type VaultErrorCode } from './errors.ts'
 
 export interface VaultAnswer {
-  /** Only if the request wanted one. */
+  /** The snapshot's bytes. Set only if the request asked for an archive. */
   readonly archive?: Buffer
   readonly status: number
-  /** The whole body as JSON, mostly Vault's envelope (`{ data, … }`). Null for an empty body. */
+  /** The parsed JSON body, usually Vault's envelope (`{ data, … }`). Null if the body is empty. */
   readonly body: Json
 }
 
@@ -20,19 +21,22 @@ export interface RawAnswer {
   readonly location: string | undefined
 }
 
-/** Limits for the server's texts in one error, so that a hostile server or a proxy's page cannot fill the screen. */
+/**
+ * Limits on the server messages included in one error, so that a hostile server or a proxy's error page cannot flood
+ * the screen.
+ */
 const MAX_TEXTS = 20
 const MAX_TEXT_LENGTH = 1000
 
-/** Removes secret values from a text of the server, then cuts it to `longest` characters. */
+/** Removes secret values from a server message, then truncates it to `longest` characters. */
 export type Redact = (text: string, longest?: number) => string
 
-/** A call with the body that was sent. Errors mention only the size of the body. */
+/** A call and its request body. Errors mention only the size of the body. */
 export type SentCall = VaultCall & { readonly body?: string | undefined }
 
 /**
- * Returns the answer for a 2xx, and for a 404 without error texts. Throws a VaultError for everything else.
- * `isExact`: numbers of a 2xx keep their text (`exactNumbers` of a request).
+ * Returns the parsed response for a 2xx, or for a 404 without error messages. Otherwise throws a VaultError. If
+ * `isExact` is set, numbers in a 2xx response are preserved exactly (see the `exactNumbers` request option).
  */
 export function judgeAnswer(
   raw: RawAnswer,
@@ -49,7 +53,7 @@ export function judgeAnswer(
   const texts = given.map((text) => redact(text, MAX_TEXT_LENGTH))
   if (raw.status >= 300 && raw.status < 400) throw redirected(raw, call, effect, redact)
   if (raw.status === 404 && texts.length === 0) {
-    // Vault answers a PATCH of a missing secret with an empty body.
+    // Vault responds with an empty body to a PATCH of a missing secret.
     if (isVaultBody(body) || (raw.text === '' && call.method === 'PATCH')) return { status: 404, body }
     throw notVault(raw, call, effect)
   }
@@ -59,14 +63,17 @@ export function judgeAnswer(
   throw new VaultError(code, message, call, { status: raw.status, errors: texts, effect })
 }
 
-/** Whether an answer says `Vault is sealed`. Every server uses exactly this text, because clients look for it. */
+/**
+ * Checks whether a response is the `Vault is sealed` error. Every server uses this exact message, because clients match
+ * on it.
+ */
 export function isSealed(raw: RawAnswer): boolean {
   return raw.status === 503 && errorTexts(parseBody(raw.text) ?? null).includes('Vault is sealed')
 }
 
 /**
- * How servers say that a request exceeds a limit, and which limit that is. The storage answers with a 500 and counts
- * encrypted bytes, or something else. So our error has the size of the request instead.
+ * Patterns for the server's size limit errors, each with a description of the limit. Storage backends respond with a
+ * 500 and may count encrypted bytes, so Plenum's error reports the size of the request instead.
  */
 const LIMITS: readonly (readonly [RegExp, string])[] = [
   [
@@ -91,7 +98,7 @@ const LIMITS: readonly (readonly [RegExp, string])[] = [
   [/body too large/, "which exceeds the server's request size limit (max_request_size)"],
 ]
 
-/** Whether the server refuses the request because of its size, so that sending it again is useless. */
+/** Checks whether the server rejected the request as too large, in which case retrying cannot help. */
 export function isTooLarge({ status, text }: Pick<RawAnswer, 'status' | 'text'>): boolean {
   return status === 413 || (status >= 400 && LIMITS.some(([pattern]) => pattern.test(text)))
 }
@@ -120,10 +127,10 @@ function classify(status: number, texts: readonly string[], path: string): { cod
     }
   }
   if (status === 400 && says('Vault is not initialized')) return UNINITIALIZED
-  // A login is sent without a token.
+  // Login requests carry no token, so the advice about tokens does not apply.
   if (status === 403 && /^auth\/.+\/login$/.test(path) && !path.includes('/role/'))
     return { code: 'vault-denied', advice: 'the auth method rejected the login' }
-  // HashiCorp Vault looks for a namespace after the dot of a malformed token, and answers 500.
+  // HashiCorp Vault treats the text after the dot in a malformed token as a namespace, and responds with 500.
   if (status === 401 || status === 403 || says('failed to look up namespace from the token')) {
     return {
       code: 'vault-denied',
@@ -154,7 +161,7 @@ const RATE_LIMITED = {
 } as const
 const UNINITIALIZED = { code: 'vault-uninitialized', advice: 'initialise Vault first' } as const
 
-/** Returns undefined for text that is not JSON. */
+/** Parses a response body. Returns undefined if it is not valid JSON. */
 function parseBody(text: string): Json | undefined {
   if (text === '') return null
   try {
@@ -165,8 +172,8 @@ function parseBody(text: string): Json | undefined {
 }
 
 /**
- * Whether the body of a 404 comes from a Vault: it has `errors`, or is an envelope (a deleted version of KV v2, a
- * warning about a path).
+ * Checks whether the body of a 404 came from Vault: it either has `errors` or is a response envelope (for a deleted KV
+ * v2 version, or a warning about the path).
  */
 function isVaultBody(body: Json): boolean {
   return typeof body === 'object' && body !== null && ('errors' in body || 'request_id' in body || 'data' in body)
@@ -180,7 +187,7 @@ function errorTexts(body: Json): string[] {
   return texts.slice(0, MAX_TEXTS).map((text) => text.trim())
 }
 
-/** Puts Go's `1 error occurred:\n\t* text` on one line, without its heading. */
+/** Joins Go's multi-error format (`1 error occurred:\n\t* text`) into one line and removes the heading. */
 function flatten(text: string): string {
   return text
     .replace(/^\d+ errors? occurred:\s*/, '')
@@ -215,7 +222,7 @@ function notVault(raw: RawAnswer, call: VaultCall, effect: VaultEffect): VaultEr
 }
 
 function redirected(raw: RawAnswer, call: VaultCall, effect: VaultEffect, redact: Redact): VaultError {
-  // The query of the address may hold anything, so the error leaves it out.
+  // Omit the query of the redirect URL from the error, because it could contain secrets.
   const place = raw.location?.replace(/[?#].*$/s, '')
   const target = place === undefined ? 'nowhere' : JSON.stringify(redact(place, MAX_TEXT_LENGTH))
   const message = `${call.method} ${call.path}: ${call.address} redirected to ${target}, and the redirect was not followed; set VAULT_ADDR to the active node or the load balancer`

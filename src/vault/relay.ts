@@ -1,9 +1,9 @@
 /**
- * Passes somebody else's request on to a Vault, and returns the answer as it came. Unlike `VaultClient` it has no token
- * and judges no answer.
+ * Forwards another client's request to Vault and returns the response unchanged. Unlike `VaultClient`, it has no token
+ * of its own and does not interpret responses.
  *
- * Invariants: a request goes to the given addresses alone, even if a node redirects elsewhere. After a failure, another
- * node gets the request only if it was a read or was never sent.
+ * Invariants: requests are sent only to the configured addresses, even if a node redirects elsewhere. A failed request
+ * is retried on another node only if it was a read or was never sent.
  */
 import { parseAddress, parseUrl } from './address.ts'
 import type { VaultClientOptions } from './client-options.ts'
@@ -17,9 +17,9 @@ import { type Answered, ExchangeError, Transport } from './transport.ts'
 
 export interface Relayed {
   readonly method: VaultMethod
-  /** Below `/v1/`, percent-encoded. The caller has made sure that it stays there. */
+  /** The percent-encoded path relative to `/v1/`. The caller must ensure that it cannot escape that prefix. */
   readonly path: string
-  /** With its `?`, or empty. */
+  /** The query string including the leading `?`, or an empty string. */
   readonly query: string
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | undefined
@@ -43,7 +43,7 @@ export class Relay {
     this.#transport = new Transport({ ...tls, ...limits, now: Date.now })
   }
 
-  /** @throws {VaultError} if no node answers */
+  /** @throws {VaultError} if no node responds */
   async pass(request: Relayed): Promise<Answered> {
     for (let others = this.#addresses.length - 1; ; others -= 1) {
       const address = await this.#servingAddress()
@@ -102,7 +102,7 @@ export class Relay {
         return (await this.#transport.exchange({ origin, path, method: 'GET', headers: {}, body: undefined, signal }))
           .status
       } catch (error) {
-        // If every node is silent, the request itself fails in the same way and says why.
+        // If no node responds, the actual request fails in the same way and reports the cause.
         if (error instanceof ExchangeError) return undefined
         throw error
       }

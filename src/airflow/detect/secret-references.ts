@@ -1,14 +1,14 @@
 /**
- * Recognises text that stands in for a secret: ciphertext, or a reference that another tool resolves before Airflow
- * starts. Each pattern also matches inside a longer value, such as a connection URI.
+ * Recognises placeholders for a secret: ciphertext, or a reference that another tool resolves before Airflow starts.
+ * Each pattern also matches inside a longer value, such as a connection URI.
  *
- * Repetitions are bounded, so that a large value takes linear time.
+ * Repetitions are bounded so that matching a large value takes linear time.
  */
 
 export interface StandIn {
-  /** For messages: `SOPS ciphertext`. */
+  /** The kind of placeholder as shown in messages, such as `SOPS ciphertext`. */
   readonly what: string
-  /** How to give Plenum the real value. */
+  /** Tells the user how to provide the real value. */
   readonly hint: string
 }
 
@@ -54,11 +54,12 @@ const STAND_INS: readonly (readonly [RegExp, StandIn])[] = [
     },
   ],
   [
-    // `vault:PATH#KEY`, also after `>>` and in `${…}`. Digits after the colon are a port: `vault:8200/ui#top`.
+    // Matches `vault:PATH#KEY`, including after `>>` and inside `${…}`. Does not match a host and port such as
+    // `vault:8200/ui#top`.
     /(?:^|[\s"':=>{])(?:vault|bao):(?!\d+\/)[\w.-]{1,200}\/[^\s#]{0,500}#\S|^(?:vault|bao):login$/,
     { what: 'a Bank-Vaults reference', hint: BY_HAND },
   ],
-  // Go's templates. Airflow renders Jinja in variables, which never begins with a dot.
+  // Matches Go templates only. Variables may contain Jinja for Airflow to render, but Jinja never starts with a dot.
   [/\{\{-? {0,9}(?:\$?\.[A-Za-z]|(?:include|tpl|required|requiredEnv) [".])/, TEMPLATE],
   [
     /^vault:v\d+:[A-Za-z0-9+/]{20}/,

@@ -1,12 +1,12 @@
 /**
- * A table of texts that can only be secrets, whatever their name: private keys, tokens, URLs with a password. The order
- * matters only for the reason that is given.
+ * Patterns for values that are always secrets, regardless of their name: private keys, tokens and URLs with a password.
+ * The order of the patterns only affects which reason is reported.
  *
- * Invariant: a reason is a fixed text and never repeats the value.
+ * Invariant: a reason is a fixed string and never includes the value.
  */
 import { matching } from './setting-shapes.ts'
 
-/** Secrets that may stand anywhere in a longer text. */
+/** Kinds of secret that can appear anywhere inside a longer string. */
 export type SecretContent = 'private-key' | 'url-password'
 
 interface SecretShape {
@@ -19,12 +19,12 @@ interface Shape extends SecretShape {
 }
 
 /**
- * How many characters of a value are compared with `SECRETS`. That is enough, because keys and tokens begin with what
- * marks them.
+ * How many leading characters of a value are matched against `SECRETS`. Checking the start is enough, because keys and
+ * tokens are recognised by their prefix.
  */
 const LOOKED_AT = 8192
 
-/** Undefined when it has none of the shapes. */
+/** Returns why the value is a secret, or undefined if it matches none of the patterns. */
 export function secretShape(name: string, value: string): SecretShape | undefined {
   const content = CONTENTS.find(({ expression }) => expression.test(value))
   if (content !== undefined) return { because: content.because, holds: content.holds }
@@ -34,7 +34,10 @@ export function secretShape(name: string, value: string): SecretShape | undefine
   return shape === undefined ? undefined : { because: shape.because }
 }
 
-/** The id of an AWS access key. As a login it is where it belongs, and opens nothing without the secret key. */
+/**
+ * Matches an AWS access key ID. It is not reported in a login field, because it belongs there and grants no access
+ * without the secret key.
+ */
 const ACCESS_KEY_ID = /^(?:AKIA|ASIA)[A-Z0-9]{12,}$/
 const LOGIN = /(?:login|user|username)$/i
 
@@ -68,7 +71,7 @@ const SECRETS: readonly Shape[] = [
   matching('the value looks like a Shopify token', /^shp(?:at|ca|pa|ss)_[0-9a-fA-F]{20,}/),
   matching('the value looks like a bot token', /^\d{8,10}:[\w-]{35}$/),
   matching('the value is a Fernet token', /^gAAAAA[\w-]{60,}={0,2}$/),
-  // With an unescaped `/`, `?` or `#` in the password, a parser finds no valid URL, but the text is still a secret.
+  // An unescaped `/`, `?` or `#` in the password makes the URL invalid, but the value is still a secret.
   matching('the value is a URL with a password', /^[\w+.-]+:\/\/[^\s/?#@:]+:\D[^\s@]*@[\w.-]+/),
   matching('the value is a URL with a token as its user name', /^https?:\/\/[^\s/?#@:]{16,}@/),
   matching(

@@ -1,8 +1,8 @@
 /**
- * Tables of what configuration looks like: URLs, paths, numbers, regions and so on. The order within a table matters
- * only for the reason that is given.
+ * Patterns for configuration values: URLs, paths, numbers, regions and so on. The order within a table only affects
+ * which reason is reported.
  *
- * Invariant: a reason is a fixed text and never repeats the value.
+ * Invariant: a reason is a fixed string and never includes the value.
  */
 import { looksRandom } from './randomness.ts'
 
@@ -11,15 +11,18 @@ interface Shape {
   readonly expression: RegExp
 }
 
-/** Longer values are never taken for a setting. */
+/** Values longer than this are never classified as a setting. */
 const LOOKED_AT = 8192
 
-/** Says why a value can only be configuration: no password looks like it. Undefined for any other value. */
+/**
+ * Returns the reason if the value can only be configuration (no password would look like it). Otherwise returns
+ * undefined.
+ */
 export function certainSetting(value: string): string | undefined {
   return settingOf(value, certainLook)
 }
 
-/** Says why a value is probably configuration, although a password may look like it. Undefined for any other value. */
+/** Returns the reason if the value is probably configuration (but could be a password). Otherwise returns undefined. */
 export function likelySetting(value: string): string | undefined {
   return settingOf(value, likelyLook)
 }
@@ -46,7 +49,10 @@ function inTable(table: readonly Shape[], text: string): string | undefined {
   return table.find(({ expression }) => expression.test(text))?.because
 }
 
-/** Finds nothing for a text that looks random: a key in base64 may look like a path, and a token like a dotted name. */
+/**
+ * Like `inTable`, but never matches a random-looking string, because a base64 key can resemble a path and a token can
+ * resemble a dotted name.
+ */
 function unlessRandom(table: readonly Shape[], text: string): string | undefined {
   const because = inTable(table, text)
   return because === undefined || [text, ...text.split('/')].some(looksRandom) ? undefined : because
@@ -56,7 +62,7 @@ export function matching(because: string, expression: RegExp): Shape {
   return { because, expression }
 }
 
-/** Public values, although they look random. */
+/** Values that look random but are public. */
 const OPEN: readonly Shape[] = [
   matching('the value is a certificate or a public key', /^-----BEGIN (?:[A-Z0-9]+ )*(?:CERTIFICATE|PUBLIC KEY)-----/),
   matching('the value is a public key', /^(?:\S+ )?(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-\S+) AAAA/),
@@ -76,7 +82,7 @@ const CERTAIN: readonly Shape[] = [
   matching('the value is a CIDR range', /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/),
 ]
 
-/** Values with an id in them that may look random: that of a shared folder, a cluster or a subnet. */
+/** Values that may contain a random-looking ID, such as the ID of a shared folder, cluster or subnet. */
 const WITH_IDS: readonly Shape[] = [
   matching('the value is a URL without credentials', /^[\w+.:-]+:\/\/(?:[\w.-]+@)?[\w.-]*(?::\d+)?(?:[/?][^\s@]*)?$/),
   matching(
