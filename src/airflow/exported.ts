@@ -36,8 +36,8 @@ export function exportedConnection(
   const texts = Object.entries({ description, host, login, password: password?.reveal(), schema }).filter(
     ([, value]) => value !== undefined,
   )
-  const [odd] = texts.find(([, value]) => typeof value !== 'string') ?? []
-  if (odd !== undefined) return `its ${odd} is not a string`
+  const [nonString] = texts.find(([, value]) => typeof value !== 'string') ?? []
+  if (nonString !== undefined) return `its ${nonString} is not a string`
   const hasPort = port !== undefined && (port === 0 || !isFalsy(port))
   const number = hasPort ? pythonInt(port) : undefined
   if (hasPort && !Number.isSafeInteger(number)) return 'its port is not a number'

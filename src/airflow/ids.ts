@@ -68,8 +68,8 @@ function checkSegment(text: string, what: string): IdFinding | undefined {
   if (text === '') return error(`a ${what} must not be empty`, CHARACTERS)
   if (text.length > 200) return tooLong(what)
   if (SAFE.test(text)) return undefined
-  const odd = /[^A-Za-z0-9_.-]/u.exec(text)?.[0] ?? ''
-  return error(`a ${what} must not contain ${JSON.stringify(odd)}`, CHARACTERS)
+  const invalid = /[^A-Za-z0-9_.-]/u.exec(text)?.[0] ?? ''
+  return error(`a ${what} must not contain ${JSON.stringify(invalid)}`, CHARACTERS)
 }
 
 function tooLong(what: string): IdFinding {

@@ -332,10 +332,10 @@ function checkFile(name: 'kwargsFile' | 'caCert' | 'clientCert' | 'tokenFile', p
 /** Validates a Vault path. Secret folders must not start with `data/`, because hvac adds that prefix itself. */
 function checkPath(name: string, path: string): void {
   const segments = path.split('/')
-  const odd = segments.some(
+  const isInvalid = segments.some(
     (segment) => segment === '' || segment === '.' || segment === '..' || /[\p{Cc}?#%]/u.test(segment),
   )
-  if (odd)
+  if (isInvalid)
     throw new AirflowSettingsError(
       name,
       `invalid ${name} ${JSON.stringify(path)}: expected names separated by "/", with no leading or trailing "/"`,

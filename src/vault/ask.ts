@@ -19,8 +19,8 @@ export async function ask(
   path: string,
   options: VaultRequestOptions = {},
 ): Promise<Reply> {
-  const answer = await client.request(method, path, options)
-  return { status: answer.status, body: new Field(answer.body, { method, path, address: client.address }) }
+  const response = await client.request(method, path, options)
+  return { status: response.status, body: new Field(response.body, { method, path, address: client.address }) }
 }
 
 /**
@@ -34,9 +34,9 @@ export async function askForKeys(client: VaultRequester, path: string, signal?: 
 /** Like `askForKeys`, but for a folder of secrets. Returns the names of its children; folder names end with `/`. */
 export async function askForChildren(client: VaultRequester, path: string, signal?: AbortSignal): Promise<string[]> {
   const keys = await askForKeys(client, path, signal)
-  const odd = keys.findIndex((key) => !/^[^/]+\/?$/.test(key))
-  if (odd === -1) return keys
+  const invalid = keys.findIndex((key) => !/^[^/]+\/?$/.test(key))
+  if (invalid === -1) return keys
   const call = { method: 'LIST', path, address: client.address } as const
-  const message = `LIST ${path}: the response from ${client.address} contains an invalid name at index ${odd}; check that the address points to Vault`
+  const message = `LIST ${path}: the response from ${client.address} contains an invalid name at index ${invalid}; check that the address points to Vault`
   throw new VaultError('vault-malformed-answer', message, call)
 }

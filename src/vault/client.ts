@@ -188,7 +188,7 @@ export class VaultClient implements LoginTransport {
       return await deadline.race(this.#tokens.token(this))
     } catch (error) {
       if (!deadline.signal.aborted || error instanceof VaultError) throw error
-      throw this.#ended({ ...prepared, address: this.address }, deadline, 'none', error)
+      throw this.#abortError({ ...prepared, address: this.address }, deadline, 'none', error)
     }
   }
 
@@ -199,7 +199,7 @@ export class VaultClient implements LoginTransport {
   async #attempt(prepared: Prepared, token: Sensitive<string>, deadline: Deadline): Promise<Attempted> {
     let effect: VaultEffect = 'none'
     const reads = prepared.verb === 'GET'
-    const patience = new Patience(this.#maxRetries > 0, this.#random)
+    const waitBudget = new Patience(this.#maxRetries > 0, this.#random)
     // The number of other addresses to try before backing off.
     let others = this.#addresses.length - 1
     for (let retry = 0; ; ) {
@@ -230,7 +230,7 @@ export class VaultClient implements LoginTransport {
         }
         if (!leaderless) this.#cluster.works()
         const passing = settingUp || (leaderless && (reads || prepared.retry !== false))
-        if (passing && (settingUp || this.#cluster.isPatient(this.#now()))) delay = patience.next()
+        if (passing && (settingUp || this.#cluster.isPatient(this.#now()))) delay = waitBudget.next()
         if (answered.status !== 429) this.#throttle?.accepted()
         else if (this.#throttle !== undefined) {
           // Waiting for a rate limit does not count as a retry.
@@ -251,14 +251,20 @@ export class VaultClient implements LoginTransport {
         // A standby that redirects to the active node may already have forwarded the request to it.
         const harmless = reads || (!isRedirected && isHarmless(error))
         if (!harmless) effect = 'unknown'
-        const failure = this.#failed(call, deadline, error, { effect, isRedirected }, redactorFor(prepared, token))
+        const failure = this.#attemptError(
+          call,
+          deadline,
+          error,
+          { effect, isRedirected },
+          redactorFor(prepared, token),
+        )
         const again = harmless || (isHarmless(error) && prepared.retry !== false)
         if (failure.elsewhere && again && others > 0) {
           others -= 1
           continue
         }
         if (!failure.retryable || !again) throw failure.error
-        if (this.#cluster.isPatientWithSilence(this.#now())) delay = patience.next()
+        if (this.#cluster.isPatientWithSilence(this.#now())) delay = waitBudget.next()
         if (delay === undefined) {
           if (last || this.#cluster.isGivenUp(this.#now())) throw failure.error
           delay = this.#delay(retry, undefined, undefined)
@@ -276,7 +282,7 @@ export class VaultClient implements LoginTransport {
   #servingAddress(): Promise<string> {
     return this.#cluster.nodes.current(
       this.#addresses,
-      async (address, signal) => (await this.#askHealth(address, signal))?.status,
+      async (address, signal) => (await this.#requestHealth(address, signal))?.status,
     )
   }
 
@@ -284,7 +290,7 @@ export class VaultClient implements LoginTransport {
    * Requests `sys/health` without a token. Returns undefined if there is no response; the actual request will then fail
    * in the same way and report the cause.
    */
-  async #askHealth(address: string, signal: AbortSignal): Promise<Answered | undefined> {
+  async #requestHealth(address: string, signal: AbortSignal): Promise<Answered | undefined> {
     const { origin, pathname } = new URL(`${address}/v1/sys/health`)
     const headers = { 'x-vault-request': 'true', 'user-agent': 'plenum' }
     try {
@@ -296,14 +302,14 @@ export class VaultClient implements LoginTransport {
   }
 
   #isBehind({ address }: VaultCall, { signal }: Deadline): Promise<boolean> {
-    return this.#cluster.lags(async () => (await this.#askHealth(address, signal))?.text)
+    return this.#cluster.lags(async () => (await this.#requestHealth(address, signal))?.text)
   }
 
   async #wait(ms: number, call: VaultCall, deadline: Deadline, effect: VaultEffect): Promise<void> {
     try {
       await this.#sleep(ms, deadline.signal)
     } catch (error) {
-      throw this.#ended(call, deadline, effect, error)
+      throw this.#abortError(call, deadline, effect, error)
     }
   }
 
@@ -359,7 +365,7 @@ export class VaultClient implements LoginTransport {
   }
 
   /** Builds the error for a failed attempt. `elsewhere` is true if the request may succeed on another node. */
-  #failed(
+  #attemptError(
     call: Addressed,
     deadline: Deadline,
     error: ExchangeError,
@@ -372,7 +378,7 @@ export class VaultClient implements LoginTransport {
       return { error: new VaultError('vault-timeout', text, call, { effect }), retryable: true, elsewhere: true }
     }
     if (error.kind === 'aborted')
-      return { error: this.#ended(call, deadline, effect, error.cause), retryable: false, elsewhere: false }
+      return { error: this.#abortError(call, deadline, effect, error.cause), retryable: false, elsewhere: false }
     if (error.kind === 'too-large') {
       const text =
         call.archive === 'wanted'
@@ -384,14 +390,14 @@ export class VaultClient implements LoginTransport {
     const node = isRedirected ? `the node that ${call.address} redirects to` : `Vault at ${call.address}`
     const text = redact(`${where}: cannot reach ${node}: ${failure.text}`)
     const { code, retryable } = failure
-    const told = new VaultError(code, text, call, { effect, cause: error.cause })
-    if (code === 'vault-tls' && this.#tlsHint !== undefined) told.hint = this.#tlsHint
+    const vaultError = new VaultError(code, text, call, { effect, cause: error.cause })
+    if (code === 'vault-tls' && this.#tlsHint !== undefined) vaultError.hint = this.#tlsHint
     // A certificate error affects only this node, so another node may still work.
-    return { error: told, retryable, elsewhere: retryable || code === 'vault-tls' }
+    return { error: vaultError, retryable, elsewhere: retryable || code === 'vault-tls' }
   }
 
   /** Returns the error for an aborted call: the caller's abort reason, or a 'vault-timeout' error. */
-  #ended(call: VaultCall, deadline: Deadline, effect: VaultEffect, reason: unknown): unknown {
+  #abortError(call: VaultCall, deadline: Deadline, effect: VaultEffect, reason: unknown): unknown {
     if (deadline.byCaller) return deadline.signal.reason
     if (!deadline.signal.aborted) return reason
     const advice =

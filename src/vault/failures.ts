@@ -72,7 +72,7 @@ const CLOSED: ReadonlySet<string> = new Set(['UND_ERR_DESTROYED', 'UND_ERR_CLOSE
  * Explains a connection error. `sent` is whether the transport had an open connection when it failed. `addressFrom` is
  * the setting to correct if the address is wrong, such as `VAULT_ADDR`.
  */
-export function explainFailure(cause: unknown, sent: boolean, place = 'the address'): Failure {
+export function explainFailure(cause: unknown, sent: boolean, addressFrom = 'the address'): Failure {
   const code = codeOf(cause)
   const tls = lookUp(TLS, code)
   if (tls !== undefined) return { code: 'vault-tls', text: told(code, tls), retryable: false, beforeEffect: true }
@@ -81,11 +81,12 @@ export function explainFailure(cause: unknown, sent: boolean, place = 'the addre
     return { code: 'vault-tls', text, retryable: false, beforeEffect: true }
   }
   if (code.startsWith('HPE_')) {
-    const text = told(code, `the response is not valid HTTP/1.1; check the port in ${place}`)
+    const text = told(code, `the response is not valid HTTP/1.1; check the port in ${addressFrom}`)
     return { code: 'vault-malformed-answer', text, retryable: false, beforeEffect: false }
   }
   const text =
-    lookUp(CONNECTION, code)?.replace(PLACE, () => place) ?? `${messageOf(cause)}; check the server and ${place}`
+    lookUp(CONNECTION, code)?.replace(PLACE, () => addressFrom) ??
+    `${messageOf(cause)}; check the server and ${addressFrom}`
   const beforeEffect = !sent || NEVER_CONNECTED.has(code)
   return { code: 'vault-unreachable', text: told(code, text), retryable: !CLOSED.has(code), beforeEffect }
 }

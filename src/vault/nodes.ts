@@ -54,12 +54,12 @@ async function findServing(addresses: readonly string[], ask: AskHealth): Promis
   const timer = setTimeout(() => controller.abort(), MAX_LOOK_MS)
   try {
     return await new Promise<string | undefined>((resolve, reject) => {
-      const looks = addresses.map(async (address) => {
+      const checks = addresses.map(async (address) => {
         const status = await ask(address, controller.signal)
         if (status === ACTIVE) resolve(address)
         return status
       })
-      Promise.all(looks).then((found) => resolve(addresses.find((_, index) => STANDBY.has(found[index]))), reject)
+      Promise.all(checks).then((found) => resolve(addresses.find((_, index) => STANDBY.has(found[index]))), reject)
     })
   } finally {
     clearTimeout(timer)

@@ -58,8 +58,8 @@ export function judgeAnswer(
     throw notVault(raw, call, effect)
   }
   const { code, advice } = tooLarge(raw, call) ?? classify(raw.status, given, call.path)
-  const said = texts.length === 0 ? `status ${raw.status}` : texts.map(flatten).join('; ')
-  const message = `${call.method} ${call.path}: ${raw.status} ${said}${advice === '' ? '' : `; ${advice}`}`
+  const detail = texts.length === 0 ? `status ${raw.status}` : texts.map(flatten).join('; ')
+  const message = `${call.method} ${call.path}: ${raw.status} ${detail}${advice === '' ? '' : `; ${advice}`}`
   throw new VaultError(code, message, call, { status: raw.status, errors: texts, effect })
 }
 
@@ -119,25 +119,25 @@ function tooLarge(
 }
 
 function classify(status: number, texts: readonly string[], path: string): { code: VaultErrorCode; advice: string } {
-  const says = (part: string): boolean => texts.some((text) => text.includes(part))
-  if (status === 400 && says('check-and-set parameter did not match')) {
+  const mentions = (part: string): boolean => texts.some((text) => text.includes(part))
+  if (status === 400 && mentions('check-and-set parameter did not match')) {
     return {
       code: 'vault-cas-mismatch',
       advice: 'the secret was modified concurrently, so read it again before writing',
     }
   }
-  if (status === 400 && says('Vault is not initialized')) return UNINITIALIZED
+  if (status === 400 && mentions('Vault is not initialized')) return UNINITIALIZED
   // Login requests carry no token, so the advice about tokens does not apply.
   if (status === 403 && /^auth\/.+\/login$/.test(path) && !path.includes('/role/'))
     return { code: 'vault-denied', advice: 'the auth method rejected the login' }
   // HashiCorp Vault treats the text after the dot in a malformed token as a namespace, and responds with 500.
-  if (status === 401 || status === 403 || says('failed to look up namespace from the token')) {
+  if (status === 401 || status === 403 || mentions('failed to look up namespace from the token')) {
     return {
       code: 'vault-denied',
       advice: 'the token is missing or no longer valid, or its policies do not allow this request',
     }
   }
-  if (status === 404 && says('namespace not found')) {
+  if (status === 404 && mentions('namespace not found')) {
     return { code: 'vault-no-namespace', advice: 'check VAULT_NAMESPACE or the namespace setting in plenum.yaml' }
   }
   if (status === 404) return { code: 'vault-not-found', advice: 'check the mount and the path' }
@@ -147,7 +147,7 @@ function classify(status: number, texts: readonly string[], path: string): { cod
   if (status === 503 && texts.includes('Vault is sealed')) {
     return { code: 'vault-sealed', advice: 'unseal Vault (if it is new, initialise it first)' }
   }
-  if (status >= 500 && says('active cluster node not found')) {
+  if (status >= 500 && mentions('active cluster node not found')) {
     return { code: 'vault-server', advice: 'the cluster has no active node: a majority of its nodes must be running' }
   }
   if (status >= 500) return { code: 'vault-server', advice: "see the server's log for details" }
@@ -223,8 +223,8 @@ function notVault(raw: RawAnswer, call: VaultCall, effect: VaultEffect): VaultEr
 
 function redirected(raw: RawAnswer, call: VaultCall, effect: VaultEffect, redact: Redact): VaultError {
   // Omit the query of the redirect URL from the error, because it could contain secrets.
-  const place = raw.location?.replace(/[?#].*$/s, '')
-  const target = place === undefined ? 'nowhere' : JSON.stringify(redact(place, MAX_TEXT_LENGTH))
+  const location = raw.location?.replace(/[?#].*$/s, '')
+  const target = location === undefined ? 'an unspecified location' : JSON.stringify(redact(location, MAX_TEXT_LENGTH))
   const message = `${call.method} ${call.path}: ${call.address} redirected to ${target}, and the redirect was not followed; set VAULT_ADDR to the active node or the load balancer`
   return new VaultError('vault-malformed-answer', message, call, { status: raw.status, effect })
 }

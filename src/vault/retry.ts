@@ -43,27 +43,27 @@ export function isLeaderless(status: number, text: string): boolean {
  * Returns the delay in ms before polling a temporary condition again, such as an election. The delay grows from 50-100
  * ms to 0.5-1 s. `polls` is the number of polls so far.
  */
-export function lookAgainDelay(looks: number, random: number): number {
-  return Math.min(1000, 100 * 2 ** looks) * (0.5 + random / 2)
+export function lookAgainDelay(polls: number, random: number): number {
+  return Math.min(1000, 100 * 2 ** polls) * (0.5 + random / 2)
 }
 
 /** Limits how long one request waits for a temporary condition, such as an election. */
 export class Patience {
-  readonly #has: boolean
+  readonly #isEnabled: boolean
   readonly #random: () => number
-  #looks = 0
+  #polls = 0
   #waited = 0
 
-  constructor(has: boolean, random: () => number) {
-    this.#has = has
+  constructor(isEnabled: boolean, random: () => number) {
+    this.#isEnabled = isEnabled
     this.#random = random
   }
 
   /** Returns the delay in ms before the next attempt, or undefined once the time limit is reached. */
   next(): number | undefined {
-    if (!this.#has || this.#waited >= TIMEOUT_MS) return undefined
-    const delay = lookAgainDelay(this.#looks, this.#random())
-    this.#looks += 1
+    if (!this.#isEnabled || this.#waited >= TIMEOUT_MS) return undefined
+    const delay = lookAgainDelay(this.#polls, this.#random())
+    this.#polls += 1
     this.#waited += delay
     return delay
   }
@@ -86,8 +86,8 @@ export interface RetryMoment {
  */
 export function retryDelay(moment: RetryMoment): number {
   if (moment.status === 429 || moment.status === 503) {
-    const told = parseRetryAfter(moment.retryAfter, moment.now)
-    if (told !== undefined) return told
+    const requested = parseRetryAfter(moment.retryAfter, moment.now)
+    if (requested !== undefined) return requested
   }
   return (SHORTEST_WAIT_MS + moment.random * (MAX_WAIT_MS - SHORTEST_WAIT_MS)) * (moment.retry + 1)
 }

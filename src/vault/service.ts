@@ -96,16 +96,16 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
   })
   let closing: Promise<void> | undefined
   const isOpen = () => closing === undefined
-  const untold = new Set<string>()
+  const unreported = new Set<string>()
   let isFailing = false
   const refresh = async () => {
     await wait(Math.min(refreshMs, MAX_PAUSE_MS), undefined, { ref: false })
     if (!isOpen()) return
     const fresh = await read()
-    for (const name of [...notIn(held, fresh), ...notIn(fresh, held)]) untold.add(name)
+    for (const name of [...notIn(held, fresh), ...notIn(fresh, held)]) unreported.add(name)
     held = fresh
-    if (untold.size > 0 && isOpen()) await onChange?.([...untold])
-    untold.clear()
+    if (unreported.size > 0 && isOpen()) await onChange?.([...unreported])
+    unreported.clear()
     if (isFailing && isOpen()) onRecovery?.()
     isFailing = false
   }
@@ -140,13 +140,13 @@ async function readAll(
 ): Promise<ServiceField[]> {
   const { mount, path, secrets, binary } = describe()
   const fields = await mapBounded([...new Set(only ?? secrets)], client.pace, async (secret) => {
-    const place = `${path}/${secret}`
-    const read = await readSecret(client, mount, place, { exactNumbers: true, signal })
+    const secretPath = `${path}/${secret}`
+    const read = await readSecret(client, mount, secretPath, { exactNumbers: true, signal })
     if (read.kind !== 'found') {
-      const call = { method: 'GET', path: inMount(mount, 'data', place), address: client.address } as const
+      const call = { method: 'GET', path: inMount(mount, 'data', secretPath), address: client.address } as const
       throw new VaultError(
         'vault-no-field',
-        `${mount}/${place} is ${read.kind}; run \`plenum plan\` to see what is missing from Vault`,
+        `${mount}/${secretPath} is ${read.kind}; run \`plenum plan\` to see what is missing from Vault`,
         call,
       )
     }

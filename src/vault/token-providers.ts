@@ -140,14 +140,14 @@ interface HeldToken {
 
 class LoginTokens implements TokenProvider {
   readonly #now: () => number
-  readonly #enter: (transport: LoginTransport) => Promise<LoginResult>
+  readonly #authenticate: (transport: LoginTransport) => Promise<LoginResult>
   #held: HeldToken | undefined
   #login: Promise<void> | undefined
   #denied = false
 
-  constructor(now: () => number, enter: (transport: LoginTransport) => Promise<LoginResult>) {
+  constructor(now: () => number, authenticate: (transport: LoginTransport) => Promise<LoginResult>) {
     this.#now = now
-    this.#enter = enter
+    this.#authenticate = authenticate
   }
 
   async token(transport: LoginTransport): Promise<Sensitive<string>> {
@@ -176,7 +176,7 @@ class LoginTokens implements TokenProvider {
 
   async #logIn(transport: LoginTransport): Promise<void> {
     const issuedAt = this.#now()
-    const { token, leaseSeconds, uses } = await this.#enter(transport)
+    const { token, leaseSeconds, uses } = await this.#authenticate(transport)
     const life = leaseSeconds === 0 ? Number.POSITIVE_INFINITY : leaseSeconds * 1000
     const refreshAt = issuedAt + life - Math.min(MAX_MARGIN_MS, life / 5)
     const usesLeft = uses === 0 ? Number.POSITIVE_INFINITY : uses

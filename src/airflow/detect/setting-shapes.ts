@@ -29,15 +29,15 @@ export function likelySetting(value: string): string | undefined {
 
 type Look = (text: string) => string | undefined
 
-function settingOf(value: string, look: Look): string | undefined {
+function settingOf(value: string, match: Look): string | undefined {
   if (value.length > LOOKED_AT) return undefined
   const text = value.trim()
-  return look(text) ?? listOf(text, look)
+  return match(text) ?? listOf(text, match)
 }
 
-function listOf(text: string, look: Look): string | undefined {
+function listOf(text: string, match: Look): string | undefined {
   const items = text.split(',').map((item) => item.trim())
-  const isList = items.length > 1 && items.every((item) => item === '' || look(item) !== undefined)
+  const isList = items.length > 1 && items.every((item) => item === '' || match(item) !== undefined)
   return isList ? 'the value is a list of settings' : undefined
 }
 
