@@ -30,13 +30,13 @@ export function createPlaceholder(type: string): Backend | undefined {
   const handle = (): never => {
     throw new LogicalError(
       'unsupported-path',
-      `the auth method ${type} can be enabled on this server and not used: log in with one of the methods that docs/server-api.md names`,
+      `this server does not support logging in with the ${type} auth method: use one of the methods listed in docs/server-api.md`,
       'bare',
     )
   }
   return {
     type,
-    about: `The auth method ${type}, which can be enabled, tuned and listed on this server, and not used: no path below it does anything.`,
+    about: `Placeholder for the ${type} auth method. It can be enabled, tuned and listed, but none of its paths are implemented on this server.`,
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists: () => undefined,

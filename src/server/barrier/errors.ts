@@ -21,6 +21,6 @@ export function corrupt(path: string, why: string): BarrierError {
   const what = `the stored entry ${JSON.stringify(path)} ${why}`
   return new BarrierError(
     'barrier-corrupt',
-    `${what}: it was altered, moved or damaged; restore the store from a backup`,
+    `${what} (it was altered, moved or damaged): restore the store from a backup`,
   )
 }

@@ -93,9 +93,10 @@ export class Names {
     const bytes = Buffer.from(segment, 'base64url')
     const iv = bytes.subarray(0, IV_BYTES)
     if (bytes.length <= IV_BYTES || bytes.toString('base64url') !== segment)
-      throw corrupt(prefix, 'holds a name that is none')
+      throw corrupt(prefix, 'contains a malformed encrypted name')
     const name = this.#mask(bytes.subarray(IV_BYTES), iv).toString('utf8')
-    if (!timingSafeEqual(iv, this.#iv(prefix + name))) throw corrupt(prefix, 'holds a name that does not belong there')
+    if (!timingSafeEqual(iv, this.#iv(prefix + name)))
+      throw corrupt(prefix, 'contains an encrypted name that failed its integrity check')
     return name
   }
 

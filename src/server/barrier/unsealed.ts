@@ -94,7 +94,7 @@ export class Unsealed {
       this.#reserveAhead()
       throw new BarrierError(
         'barrier-exhausted',
-        'the encryption key has no uses left until a new block of them is stored: try again',
+        'the encryption key is temporarily unavailable until its usage counter is saved: try again',
       )
     }
     this.#used += 1
@@ -123,7 +123,10 @@ export class Unsealed {
     if (plain !== undefined) return plain
     const term = termOf(bytes)
     if (term === undefined) throw corrupt(path, 'is not an encrypted entry')
-    throw corrupt(path, this.#keys.has(term) ? 'does not authenticate' : 'names a key that the keyring does not hold')
+    throw corrupt(
+      path,
+      this.#keys.has(term) ? 'failed its integrity check' : 'refers to a key that is not in the keyring',
+    )
   }
 
   /** Whether `count` encryptions can follow without waiting. */
@@ -173,7 +176,11 @@ export class Unsealed {
   #withMore(count: number): Keyring {
     const { mostEncryptions, reserveAtOnce } = this.#options
     const most = limitOf(this.#keyring.rotation, mostEncryptions)
-    if (count > most) throw new BarrierError('barrier-exhausted', 'a batch holds more writes than one key may encrypt')
+    if (count > most)
+      throw new BarrierError(
+        'barrier-exhausted',
+        'the batch has more writes than one encryption key is allowed to encrypt',
+      )
     const block = Math.max(count, reserveAtOnce)
     const reserved = this.#active.reserved + block
     return reserved > most ? this.#withNewTerm(block) : withReserved(this.#keyring, reserved)
@@ -259,12 +266,12 @@ export function hasKeyring(storage: Pick<Storage, 'get'>): boolean {
 export function loadKeyring(rootKey: Buffer, lower: Storage): Keyring {
   const bytes = lower.get(KEYRING_KEY)
   if (bytes === undefined) throw corrupt(KEYRING_KEY, 'is missing')
-  if (termOf(bytes) !== KEYRING_TERM) throw corrupt(KEYRING_KEY, 'is not a keyring')
+  if (termOf(bytes) !== KEYRING_TERM) throw corrupt(KEYRING_KEY, 'is not a valid keyring')
   const plain = decryptSealed(bytes, rootKey, KEYRING_KEY)
   if (plain === undefined) {
     throw new BarrierError(
       'barrier-wrong-key',
-      'the keyring does not open with this root key: it is the key of another store, or the keyring was altered',
+      'cannot decrypt the keyring with this root key: the key belongs to another store, or the keyring was altered',
     )
   }
   const keyring = decodeKeyring(plain)
@@ -273,9 +280,9 @@ export function loadKeyring(rootKey: Buffer, lower: Storage): Keyring {
   if (isNewer) {
     throw new BarrierError(
       'barrier-version',
-      'the keyring of this store was written by a later Plenum: use that one, or a later one still',
+      "this store's keyring was written by a newer version of Plenum: upgrade to that version or later",
     )
   }
-  if (keyring === undefined) throw corrupt(KEYRING_KEY, 'is of a format that this Plenum does not know')
+  if (keyring === undefined) throw corrupt(KEYRING_KEY, 'has a format that this version of Plenum does not support')
   return keyring
 }

@@ -87,7 +87,7 @@ function read(file: Section): ServerConfig {
 /** `backend` is Vault's older word. */
 function readStorage(file: Section): ConfiguredStorage | undefined {
   const [first, second] = [...file.blocks('storage'), ...file.blocks('backend')]
-  if (second !== undefined) second.section.refuse('there is one storage, and it is named already')
+  if (second !== undefined) second.section.refuse('only one storage block is allowed')
   if (first === undefined) return undefined
   const { label, section } = first
   if (label === 'inmem') {
@@ -95,12 +95,12 @@ function readStorage(file: Section): ConfiguredStorage | undefined {
     return { kind: 'memory', type: label }
   }
   if (label !== 'file' && label !== 'raft')
-    return section.refuse('the embedded store stands for storage of type file, raft and inmem alone')
+    return section.refuse('unsupported storage type: expected file, raft or inmem')
   const path = section.text('path')
   if (label === 'raft') readRaft(section)
   section.end()
   return path === undefined
-    ? section.refuse('path is missing: the folder of the store')
+    ? section.refuse('path is required: set it to the folder for the store')
     : { kind: 'folder', type: label, path }
 }
 
@@ -114,7 +114,10 @@ function readRaft(section: Section): void {
     'max_entry_size',
     'autopilot_reconcile_interval',
   )
-  section.deny('retry_join', 'there is one node here: for several, run a Vault or OpenBao cluster')
+  section.deny(
+    'retry_join',
+    'not supported, because the embedded server runs as a single node: for multiple nodes, run a Vault or OpenBao cluster',
+  )
 }
 
 export { type ConfiguredListener, parseAddress, type TlsFiles } from './listeners.ts'

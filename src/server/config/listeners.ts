@@ -18,7 +18,7 @@ const ANY = { least: 0, most: Number.MAX_SAFE_INTEGER }
 export function readListener(label: string, section: Section): readonly ConfiguredListener[] {
   if (label === 'tcp') return [readTcp(section)]
   if (label === 'unix') return [readUnix(section)]
-  section.refuse('there are listeners of type tcp and unix')
+  section.refuse('unsupported listener type: expected tcp or unix')
   return []
 }
 
@@ -45,9 +45,10 @@ function readUnix(section: Section): ConfiguredListener {
   if (path === undefined) section.refuse('address must be the path of the socket')
   const mode = section.text('socket_mode')
   if (mode !== undefined && !/^0?[0-7]{3}$/.test(mode))
-    section.refuse('socket_mode must be three octal digits: "600"', section.placeOf('socket_mode'))
+    section.refuse('socket_mode must be three octal digits, for example "600"', section.placeOf('socket_mode'))
   // HTTP without TLS is all that a socket file speaks; Vault's own examples say so.
-  if (section.flag('tls_disable') === false) section.refuse('a Unix socket has no TLS', section.placeOf('tls_disable'))
+  if (section.flag('tls_disable') === false)
+    section.refuse('TLS is not supported on Unix sockets', section.placeOf('tls_disable'))
   const id = { least: 0, most: 2 ** 32 - 2 }
   const listener: UnixListener = {
     kind: 'unix',
@@ -84,15 +85,18 @@ function readTls(section: Section): TlsFiles | undefined {
   if (off) return undefined
   if (certificateFile === undefined || keyFile === undefined) {
     const missing = certificateFile === undefined ? 'tls_cert_file' : 'tls_key_file'
-    return section.refuse(`${missing} is missing: name it, or say tls_disable = true for plain HTTP`)
+    return section.refuse(`${missing} is required: set it, or set tls_disable = true for plain HTTP`)
   }
   if (minVersion !== undefined && maxVersion !== undefined && minVersion > maxVersion)
     section.refuse('tls_min_version is newer than tls_max_version', section.placeOf('tls_min_version'))
   if (required && none)
-    section.refuse('client certificates are both required and disabled', section.placeOf('tls_disable_client_certs'))
+    section.refuse(
+      'tls_require_and_verify_client_cert and tls_disable_client_certs cannot both be true',
+      section.placeOf('tls_disable_client_certs'),
+    )
   if (required && clientAuthorityFile === undefined)
     section.refuse(
-      'tls_client_ca_file is missing: whose client certificates are to be required?',
+      'tls_client_ca_file is required to verify client certificates',
       section.placeOf('tls_require_and_verify_client_cert'),
     )
   return {
@@ -127,7 +131,7 @@ function readForwardedFor(section: Section): ForwardedFor | undefined {
   if (trusted === undefined) return undefined
   if (!trusted.every(isNetwork)) {
     return section.refuse(
-      'x_forwarded_for_authorized_addrs must hold addresses and networks: "10.0.0.0/8"',
+      'x_forwarded_for_authorized_addrs must contain IP addresses or CIDR blocks, for example "10.0.0.0/8"',
       section.placeOf('x_forwarded_for_authorized_addrs'),
     )
   }

@@ -43,7 +43,7 @@ export class Section {
     const node = this.#one(key)
     if (node === undefined) return undefined
     const text = plain(node)
-    return text === undefined || text === '' ? this.refuse(`${key} must be a text`, node.at) : text
+    return text === undefined || text === '' ? this.refuse(`${key} must be a non-empty string`, node.at) : text
   }
 
   /** A text of a fixed set. */
@@ -67,7 +67,7 @@ export class Section {
     const node = this.#one(key)
     if (node === undefined) return undefined
     const seconds = parseDurationSeconds(plain(node) ?? '')
-    return seconds ?? this.refuse(`${key} must be a duration: "30s", "768h", or a number of seconds`, node.at)
+    return seconds ?? this.refuse(`${key} must be a duration such as "30s" or "768h", or a number of seconds`, node.at)
   }
 
   whole(key: string, { least, most }: { readonly least: number; readonly most: number }): number | undefined {
@@ -85,7 +85,8 @@ export class Section {
     if (node === undefined) return undefined
     const items = node.kind === 'list' ? node.items.map(plain) : plain(node)?.split(',')
     const texts = items?.map((item) => item?.trim() ?? '')
-    if (texts === undefined || texts.includes('')) return this.refuse(`${key} must be a list of texts`, node.at)
+    if (texts === undefined || texts.includes(''))
+      return this.refuse(`${key} must be a list of non-empty strings`, node.at)
     return texts
   }
 
@@ -121,7 +122,7 @@ export class Section {
     const [first, second] = this.#entries
       .filter((entry) => entry.key === key)
       .flatMap(({ value }) => this.#objects(value, `${key} needs a block: ${key} { … }`))
-    if (second !== undefined) this.refuse(`${key} is there twice`, second.at)
+    if (second !== undefined) this.refuse(`${key} is specified more than once`, second.at)
     return first === undefined ? undefined : new Section(first, key, this.#problems)
   }
 
@@ -135,7 +136,7 @@ export class Section {
   #one(key: string): SyntaxNode | undefined {
     this.#asked.add(key)
     const [first, second] = this.#entries.filter((entry) => entry.key === key)
-    if (second !== undefined) this.refuse(`${key} is there twice`, second.at)
+    if (second !== undefined) this.refuse(`${key} is specified more than once`, second.at)
     return first?.value.kind === 'null' ? undefined : first?.value
   }
 

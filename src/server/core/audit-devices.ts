@@ -110,7 +110,7 @@ export function createAuditDevices({
     const settings = readDeviceSettings(type, options)
     const { prefix } = settings.entries
     if (prefix !== '' && !allowPrefix) throw invalidRequest('prefix is not allowed on this server')
-    if (/[\r\n]/.test(prefix)) throw invalidRequest('prefix must stay on one line')
+    if (/[\r\n]/.test(prefix)) throw invalidRequest('prefix must not contain line breaks')
     return settings
   }
 
@@ -205,7 +205,7 @@ export function createAuditDevices({
     }
     report({ kind: 'audit-enabled', path, type: device.type })
     if (!settings.entries.logRaw) return []
-    const warning = `the audit device ${path} writes every secret, token and password in clear (log_raw)`
+    const warning = `audit device ${path} writes all secrets, tokens and passwords in plaintext (log_raw)`
     report({ kind: 'audit-notice', severity: 'warn', text: warning })
     return [warning]
   }
@@ -274,14 +274,15 @@ function confine(target: DeviceTarget, folders: readonly string[], keepOut: read
 
 function confinePath(option: string, path: string, folders: readonly string[], keepOut: readonly string[]): void {
   const located = locate(path, folders)
-  if (basename(located) === BALLAST_NAME) throw invalidRequest(`${option} is the name of the reserve's own file`)
+  if (basename(located) === BALLAST_NAME)
+    throw invalidRequest(`${option} uses the name of the file that reserves disk space for audit logs`)
   const folder = dirname(located)
   const inside = (allowed: string): boolean => {
-    const way = relative(allowed, folder)
-    return way === '' || (!way.startsWith('..') && !isAbsolute(way))
+    const relativePath = relative(allowed, folder)
+    return relativePath === '' || (!relativePath.startsWith('..') && !isAbsolute(relativePath))
   }
   if (!folders.some(inside))
     throw invalidRequest(`${option} is outside the folders this server may write audit logs to`)
   // A line in the store's own file would be the end of the store.
-  if (keepOut.some(inside)) throw invalidRequest(`${option} is inside the folder of the server's store`)
+  if (keepOut.some(inside)) throw invalidRequest(`${option} must not be inside the server's store folder`)
 }

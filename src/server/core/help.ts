@@ -48,7 +48,7 @@ function helpOfRoute({ path, backend }: DescribedMount, rest: string, route: Pat
     ...(route.about === undefined ? [] : [route.about]),
     ...(fields.length === 0 && route.arbitrary !== true ? [] : ['## PARAMETERS']),
     ...fields.sort(([a], [b]) => (a < b ? -1 : 1)).map(parameter),
-    ...(route.arbitrary === true ? ['    any others: they are what is kept or sent on.'] : []),
+    ...(route.arbitrary === true ? ['    Any other parameters are stored or passed on as given.'] : []),
     '## OPERATIONS',
     `    ${operationsOf(route)}`,
   ].join('\n\n')

@@ -14,10 +14,10 @@ export function effectiveLeaseTtl(tuned: LeaseTtl, system: LeaseTtl = SYSTEM_LEA
 }
 
 /** What a configuration says, completed: a default is never longer than the maximum. */
-export function systemLeaseTtl(said: {
+export function systemLeaseTtl(configured: {
   readonly default?: number | undefined
   readonly max?: number | undefined
 }): LeaseTtl {
-  const max = said.max ?? Math.max(SYSTEM_LEASE_TTL.max, said.default ?? 0)
-  return { max, default: Math.min(said.default ?? SYSTEM_LEASE_TTL.default, max) }
+  const max = configured.max ?? Math.max(SYSTEM_LEASE_TTL.max, configured.default ?? 0)
+  return { max, default: Math.min(configured.default ?? SYSTEM_LEASE_TTL.default, max) }
 }

@@ -94,7 +94,7 @@ export class MountTable {
     }
     if (table.version !== TABLE_VERSION) {
       throw new MountTableError(
-        `the mount table is of version ${table.version} and this server reads ${TABLE_VERSION}: use the Plenum that wrote it`,
+        `the mount table has format version ${table.version}, but this server supports version ${TABLE_VERSION}: use the Plenum version that wrote it`,
       )
     }
     for (const stored of table.mounts) {
@@ -102,7 +102,7 @@ export class MountTable {
       const backend = this.#options.create(entry)
       if (backend === undefined) {
         throw new MountTableError(
-          `the mount table holds ${entry.path} of type ${entry.type}, which this server does not have: use the Plenum that wrote it`,
+          `mount ${entry.path} has type ${entry.type}, which this server does not support: use the Plenum version that created it`,
         )
       }
       this.#serve({ entry, backend })
@@ -181,7 +181,7 @@ export class MountTable {
   /** @throws {LogicalError} for a path that no mount may have, or that is taken by one other than `moving`. */
   #checkFree({ path, class: of }: Pick<MountEntry, 'path' | 'class'>, moving?: string): void {
     if (!/^[^\s/]+(?:\/[^\s/]+)*\/$/.test(path))
-      throw invalidRequest('mount path must not be empty or hold white space')
+      throw invalidRequest('mount path must not be empty or contain whitespace')
     const shown = of === 'auth' ? path.slice('auth/'.length) : path
     if (RESERVED.some((reserved) => path.startsWith(reserved)) || (of === 'secret' && path.startsWith('auth/'))) {
       throw new LogicalError('permission-denied', `cannot mount "${shown}"`, 'bare')

@@ -36,7 +36,7 @@ export async function issueToken(
 ): Promise<Outcome> {
   const mount = exchange.mounted?.entry
   // Only an auth mount's open paths may log in: a grant from anywhere else is a bug, and gets no token (S19).
-  if (mount?.class !== 'auth' || !exchange.open) throw invalidRequest('this path does not log in')
+  if (mount?.class !== 'auth' || !exchange.open) throw invalidRequest('this path is not a login endpoint')
   const name = loginNameOf(exchange)
   const login: { auth: AuthBlock; warnings: readonly string[] } = await session.tokens.login(grant, {
     path: exchange.path,

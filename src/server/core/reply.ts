@@ -110,8 +110,9 @@ export function clientErrorOf(error: unknown): LogicalError | undefined {
 
 /** Every error that nothing can be told of is a bug: a bare 500, the cause told to `report`. */
 export function replyToError(error: unknown, report: (error: unknown) => void): CoreReply {
-  const told = clientErrorOf(error)
-  if (told !== undefined) return { status: told.status, body: `${JSON.stringify({ errors: [told.clientText] })}\n` }
+  const clientError = clientErrorOf(error)
+  if (clientError !== undefined)
+    return { status: clientError.status, body: `${JSON.stringify({ errors: [clientError.clientText] })}\n` }
   report(error)
   return {
     status: 500,
@@ -197,8 +198,8 @@ function wireAuth(auth: AuthBlock): Record<string, unknown> {
 }
 
 /** What a rate limit leaves, where that was asked for. */
-export function withLimit(reply: CoreReply, verdict: Verdict | undefined, told: boolean): CoreReply {
-  if (!told || verdict === undefined || verdict.kind === 'unlimited') return reply
+export function withLimit(reply: CoreReply, verdict: Verdict | undefined, headersEnabled: boolean): CoreReply {
+  if (!headersEnabled || verdict === undefined || verdict.kind === 'unlimited') return reply
   const wait = String(verdict.waitSeconds)
   return {
     ...reply,

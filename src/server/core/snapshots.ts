@@ -42,7 +42,7 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
     if (saving < MAX_SAVES) return
     throw new LogicalError(
       'too-many-requests',
-      `${MAX_SAVES} snapshots are being saved at this moment: try again when one is done`,
+      `${MAX_SAVES} snapshots are already being saved: try again when one finishes`,
       'bare',
     )
   }
@@ -90,7 +90,7 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
     if (kind === 'none' || !hasKeyring(next)) {
       throw new SnapshotError(
         'snapshot-foreign',
-        'the snapshot is of no store that was ever initialised; nothing was changed; take another one',
+        'the snapshot is not from an initialised store, so nothing was changed: use a different snapshot',
       )
     }
     if (force) return
@@ -100,8 +100,8 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
     throw new SnapshotError(
       'snapshot-other-seal',
       kind === 'same'
-        ? 'the sums of the snapshot were not sealed by this store: it was altered; nothing was changed; take another copy of the file'
-        : 'could not verify hash file, possibly the snapshot is using a different set of unseal keys; nothing was changed; use the snapshot-force API to bypass this check: the unseal keys and tokens of the time of the snapshot are needed then',
+        ? 'the snapshot was altered (its checksums were not sealed by this store), so nothing was changed: use another copy of the file'
+        : 'could not verify hash file, possibly the snapshot is using a different set of unseal keys; nothing was changed; use the snapshot-force API to bypass this check (you will then need the unseal keys and tokens from when the snapshot was taken)',
     )
   }
 
@@ -117,7 +117,7 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
       return withReasons(writeSnapshot(source))
     },
     async restore(upload, force) {
-      if (restoring) throw invalidRequest('another snapshot is being restored: wait until that is done')
+      if (restoring) throw invalidRequest('another snapshot is being restored: wait for it to finish')
       restoring = true
       try {
         await restore(upload, force)

@@ -37,10 +37,12 @@ export function checkWrappingToken({ path, data, request }: Exchange, session: S
 export async function wrapOutcome(exchange: Exchange, session: Session, outcome: Outcome): Promise<Outcome> {
   // Rewrapped: it lies with a token already.
   if (outcome.kind === 'wrapped') return outcome
-  if (outcome.kind === 'stream') throw invalidRequest('this answer is too large to be wrapped')
+  if (outcome.kind === 'stream') throw invalidRequest('this response is too large to be wrapped')
   // Where nobody says who they are, anybody could fill the store with what is told to everybody.
   if (exchange.open && outcome.kind !== 'auth')
-    throw invalidRequest('this answer needs no token and is not wrapped: ask without X-Vault-Wrap-TTL')
+    throw invalidRequest(
+      'responses from this unauthenticated endpoint cannot be wrapped: remove the X-Vault-Wrap-TTL header',
+    )
   const reply = replyTo(outcome, contextOf(exchange, session))
   if (reply.body === undefined || isEmptyReply(reply)) return outcome
   const { status, body } = reply

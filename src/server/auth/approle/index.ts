@@ -43,7 +43,7 @@ export function createAppRole({ storage, now, random, leaseTtl, tokens, mountPoi
 
   return {
     type: 'approle',
-    about: 'Machines log in with a role-id and a secret-id.',
+    about: 'Authenticates machines with a role ID and a secret ID.',
     isUnauthenticated: (path) => path === 'login',
     needsSudo: () => false,
     exists: (path) => roleExists(roles, path),
@@ -52,13 +52,13 @@ export function createAppRole({ storage, now, random, leaseTtl, tokens, mountPoi
     handle: router([
       {
         pattern: /login/,
-        about: 'Logs a machine in.',
+        about: 'Logs in with a role ID and a secret ID.',
         fields: LOGIN_FIELDS,
         operations: { update: createLogin(roles, secretIds) },
       },
       {
         pattern: /tidy\/secret-id/,
-        about: 'Takes away secret-ids that have expired, and what belonged to them.',
+        about: 'Removes expired secret IDs and their accessors.',
         fields: {},
         operations: { update: tidy },
       },

@@ -25,8 +25,8 @@ import { checkSubset, type SecretId } from './secret-id.ts'
 import type { FoundSecretId, SecretIdStore } from './secret-id-store.ts'
 
 export const LOGIN_FIELDS: Fields = {
-  role_id: { type: 'string', about: 'Says which role logs in.' },
-  secret_id: { type: 'string', about: 'Proves it, unless the role asks for none.' },
+  role_id: { type: 'string', about: 'The role ID of the role to log in as.' },
+  secret_id: { type: 'string', about: 'A secret ID of the role. Required unless bind_secret_id is false.' },
 }
 
 export function createLogin(

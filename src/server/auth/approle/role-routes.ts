@@ -29,7 +29,7 @@ export interface RoleRoutesOptions {
 const KEY_BYTES = 32
 const MAX_NAME = 4096
 
-export const ROLE_NAME: Field = { type: 'string', in: 'path', about: 'The name of the role; its case does not matter.' }
+export const ROLE_NAME: Field = { type: 'string', in: 'path', about: 'The role name (case-insensitive).' }
 
 const ROLE_PATH = new RegExp(`^role/(${NAME})$`)
 
@@ -54,7 +54,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
       if (!creating && current === undefined) {
         throw new LogicalError('unsupported-path', `role name ${JSON.stringify(name)} doesn't exist`, 'bare')
       }
-      if (creating && current !== undefined) throw invalidRequest('the role was created meanwhile: try again')
+      if (creating && current !== undefined) throw invalidRequest('another request just created this role: try again')
       const base = current ?? newRole(name, random(KEY_BYTES), newUuid(random))
       const changed = changeRole(request.data, base, { creating, lease: leaseTtl() })
       warnings = changed.warnings
@@ -85,7 +85,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
   function settingRoute([path, setting]: readonly [string, Setting]): Route {
     return {
       pattern: new RegExp(`role/(?<role_name>${NAME})/${path}`),
-      about: `One setting of a role: ${setting.missing}. A deletion gives it back its default.`,
+      about: `Reads or sets the role's ${setting.missing} setting. Delete resets it to the default.`,
       fields: { role_name: ROLE_NAME, ...roleFields(setting.fields) },
       operations: {
         read: read(setting.show, setting.warnings),
@@ -106,13 +106,13 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
   return [
     {
       pattern: /role\/?/,
-      about: 'The names of all roles.',
+      about: 'Lists all role names.',
       fields: {},
       operations: { list: () => ({ kind: 'list', keys: roles.all().map(({ name }) => name) }) },
     },
     {
       pattern: new RegExp(`role/(?<role_name>${NAME})`),
-      about: 'A role: what its logins must bring, and what tokens they get.',
+      about: 'Manages a role: its login requirements and token settings.',
       fields: { role_name: ROLE_NAME, ...ROLE_FIELDS },
       operations: {
         read: read(showRole),
@@ -126,7 +126,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     },
     {
       pattern: new RegExp(`role/(?<role_name>${NAME})/role-id`),
-      about: 'The role-id of a role.',
+      about: "Reads or sets a role's role ID.",
       fields: { role_name: ROLE_NAME, ...roleFields(['role_id']) },
       operations: {
         read: read(({ roleId }) => ({ role_id: roleId })),

@@ -129,16 +129,16 @@ export class SecretIdStore {
   }
 
   /** Judged again in its turn: one that was registered anew meanwhile stays. */
-  async #removeFrom(folder: string, goes: (secretId: SecretId) => boolean): Promise<void> {
+  async #removeFrom(folder: string, shouldRemove: (secretId: SecretId) => boolean): Promise<void> {
     for (const names of this.#options.storage.pieces(folderPrefix(folder), PARALLEL)) {
-      await Promise.all(names.map((name) => this.#removeIf(secretIdKey(folder, name), goes)))
+      await Promise.all(names.map((name) => this.#removeIf(secretIdKey(folder, name), shouldRemove)))
     }
   }
 
-  #removeIf(key: string, goes: (secretId: SecretId) => boolean): Promise<void> {
+  #removeIf(key: string, shouldRemove: (secretId: SecretId) => boolean): Promise<void> {
     return this.#turns.run(key, async () => {
       const secretId = this.#read(key)
-      if (secretId === undefined || !goes(secretId)) return
+      if (secretId === undefined || !shouldRemove(secretId)) return
       await this.#options.storage.commit([...this.#accessorRemoval(secretId), remove(key)])
       this.#cache.delete(key)
     })

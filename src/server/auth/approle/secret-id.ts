@@ -33,11 +33,20 @@ const VERSION = 1
 
 /** What `planSecretId` reads. */
 export const SECRET_ID_FIELDS: Fields = {
-  metadata: { type: 'string', about: 'Texts by name, as JSON text, that the tokens of its logins carry.' },
-  cidr_list: { type: 'list', about: 'Networks that logins with it must come from, within those of the role.' },
-  token_bound_cidrs: { type: 'list', about: 'Networks that its tokens can be used from, within those of the role.' },
-  num_uses: { type: 'int', about: 'How many logins it is good for; no more than the role says.' },
-  ttl: { type: 'duration', about: 'How long it can be used; no longer than the role says.' },
+  metadata: {
+    type: 'string',
+    about: 'Metadata to attach to tokens issued with this secret ID, as a JSON-encoded object of strings.',
+  },
+  cidr_list: {
+    type: 'list',
+    about: "CIDR blocks allowed to log in with this secret ID. Must be a subset of the role's.",
+  },
+  token_bound_cidrs: {
+    type: 'list',
+    about: "CIDR blocks allowed to use tokens issued with this secret ID. Must be a subset of the role's.",
+  },
+  num_uses: { type: 'int', about: "Number of logins allowed with this secret ID. Cannot exceed the role's limit." },
+  ttl: { type: 'duration', about: "How long this secret ID is valid. Cannot exceed the role's limit." },
 }
 
 /** @throws {LogicalError} 400 for what the role does not allow */
@@ -140,6 +149,6 @@ export function encodeSecretId(secretId: SecretId): Buffer {
 export function decodeSecretId(bytes: Uint8Array): SecretId {
   const { version, ...secretId } = JSON.parse(Buffer.from(bytes).toString('utf8')) as SecretId & { version: number }
   if (version !== VERSION)
-    throw new AppRoleRecordError(`a stored secret-id has format version ${version}, expected ${VERSION}`)
+    throw new AppRoleRecordError(`a stored secret ID has format version ${version}, expected ${VERSION}`)
   return secretId
 }

@@ -56,28 +56,34 @@ export interface PlannedCreation {
 
 /** What `planCreation` reads. */
 export const CREATION_FIELDS: Fields = {
-  id: { type: 'string', about: 'The token itself, chosen by the caller; needs sudo.' },
-  type: { type: 'string', about: '`service` or `batch`.' },
-  policies: { type: 'list', about: 'The policies of the token; those of the caller when none are named.' },
-  meta: { type: 'map', about: 'Texts by name that the token carries, and the audit log with it.' },
-  display_name: { type: 'string', about: 'What the token is called in the audit log.' },
-  num_uses: { type: 'int', about: 'How many requests the token is good for; 0 for any number.' },
-  ttl: { type: 'duration', about: 'How long the token lives; 0 for as long as the mount says.' },
-  lease: { type: 'duration', about: 'The older name of ttl.', deprecated: true },
-  explicit_max_ttl: { type: 'duration', about: 'An age that the token does not outlive; 0 for none.' },
-  period: { type: 'duration', about: 'Makes a periodic token: every renewal gives it this long again; needs sudo.' },
+  id: { type: 'string', about: 'A custom token ID. Requires sudo.' },
+  type: { type: 'string', about: 'The token type: `service` or `batch`.' },
+  policies: { type: 'list', about: "The token's policies. Defaults to the caller's policies." },
+  meta: { type: 'map', about: 'Key-value metadata to attach to the token. Also written to the audit log.' },
+  display_name: { type: 'string', about: "The token's display name in the audit log." },
+  num_uses: { type: 'int', about: 'Number of requests allowed with the token. 0 means unlimited.' },
+  ttl: { type: 'duration', about: "The token's TTL. 0 means the mount's default." },
+  lease: { type: 'duration', about: 'Deprecated: use ttl.', deprecated: true },
+  explicit_max_ttl: {
+    type: 'duration',
+    about: "A hard limit on the token's lifetime, including renewals. 0 means no limit.",
+  },
+  period: {
+    type: 'duration',
+    about: 'Creates a periodic token: each renewal resets its TTL to this value. Requires sudo.',
+  },
   renewable: { type: 'bool', about: 'Whether the token can be renewed.' },
-  no_parent: { type: 'bool', about: 'Makes an orphan; needs sudo.' },
-  no_default_policy: { type: 'bool', about: 'Leaves out the policy `default`.' },
-  entity_alias: { type: 'string', about: 'In whose name the token is made; the role must allow it.' },
+  no_parent: { type: 'bool', about: 'Creates an orphan token. Requires sudo.' },
+  no_default_policy: { type: 'bool', about: 'Omits the `default` policy.' },
+  entity_alias: { type: 'string', about: 'The entity alias to associate with the token. Must be allowed by the role.' },
 }
 
 /** @throws {LogicalError} 400 for everything the caller may not have, or has not put right */
-export function planCreation(request: CreationRequest, surroundings: CreationSurroundings): PlannedCreation {
+export function planCreation(request: CreationRequest, context: CreationSurroundings): PlannedCreation {
   const { data, caller, sudo } = request
   if (caller.type === 'batch') throw invalidRequest('batch tokens cannot create more tokens')
   if (caller.numUses !== 0) throw invalidRequest('restricted use token cannot generate child tokens')
-  const role = findRole(request, surroundings)
+  const role = findRole(request, context)
   const type = readType(data, role)
   const wantedUses = intField(data, 'num_uses') ?? 0
   if (wantedUses < 0) throw invalidRequest('number of uses cannot be negative')
@@ -93,7 +99,7 @@ export function planCreation(request: CreationRequest, surroundings: CreationSur
     throw invalidRequest('expiring root tokens cannot create non-expiring root tokens')
   }
   const entityAlias = readEntityAlias(stringField(data, 'entity_alias') ?? '', role)
-  const lease = endless ? { seconds: 0, warnings: [] } : leaseOf({ ttl, explicitMaxTtl, period }, surroundings)
+  const lease = endless ? { seconds: 0, warnings: [] } : leaseOf({ ttl, explicitMaxTtl, period }, context)
   const mayRenew = (boolField(data, 'renewable') ?? true) && role?.renewable !== false
   const token: NewToken = {
     type,
@@ -114,11 +120,11 @@ export function planCreation(request: CreationRequest, surroundings: CreationSur
     ...(role === undefined ? {} : { role: role.name }),
     ...(text === undefined ? {} : { text }),
   }
-  const missing = policies.filter((name) => name !== 'root' && !surroundings.policyExists(name))
+  const missing = policies.filter((name) => name !== 'root' && !context.policyExists(name))
   const warnings = [
     ...lesser,
     ...lease.warnings,
-    ...(text === undefined ? [] : ['a token ID that somebody chose is easier to guess than a generated one']),
+    ...(text === undefined ? [] : ['a custom token ID is easier to guess than a generated one']),
     ...missing.map((name) => `Policy ${JSON.stringify(name)} does not exist`),
   ]
   return { token, entityAlias, warnings }
@@ -234,7 +240,7 @@ function limitByRole(
   if (role === undefined || type === 'batch') return { ...wanted, warnings: [] }
   const explicitMaxTtl = lesserLimit(wanted.explicitMaxTtl, role.explicitMaxTtl)
   const period = lesserLimit(wanted.period, role.period)
-  const told = (what: string, own: number, ofRole: number, used: number): string[] =>
+  const conflictWarning = (what: string, own: number, ofRole: number, used: number): string[] =>
     own === 0 || ofRole === 0
       ? []
       : [`${what} specified both during creation call and in role; using the lesser value of ${used} seconds`]
@@ -243,8 +249,8 @@ function limitByRole(
     explicitMaxTtl,
     period,
     warnings: [
-      ...told('Explicit max TTL', wanted.explicitMaxTtl, role.explicitMaxTtl, explicitMaxTtl),
-      ...told('Period', wanted.period, role.period, period),
+      ...conflictWarning('Explicit max TTL', wanted.explicitMaxTtl, role.explicitMaxTtl, explicitMaxTtl),
+      ...conflictWarning('Period', wanted.period, role.period, period),
     ],
   }
 }

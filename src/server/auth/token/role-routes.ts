@@ -32,10 +32,10 @@ export function tokenRoleRoutes(roles: TokenRoleStore, leaseTtl: () => LeaseTtl)
     await roles.change(name, (current) => {
       // The policy has allowed one of the two; what another request did meanwhile must not turn it into the other.
       if (operation === 'create' && current !== undefined) {
-        throw invalidRequest('the role was created meanwhile: try again')
+        throw invalidRequest('another request just created this role: try again')
       }
       if (operation === 'update' && current === undefined) {
-        throw invalidRequest('the role was deleted meanwhile: try again')
+        throw invalidRequest('another request just deleted this role: try again')
       }
       const changed = changeTokenRole(data, current ?? newTokenRole(name), leaseTtl())
       warnings = changed.warnings
@@ -47,13 +47,13 @@ export function tokenRoleRoutes(roles: TokenRoleStore, leaseTtl: () => LeaseTtl)
   return [
     {
       pattern: /roles\/?/,
-      about: 'The names of all roles.',
+      about: 'Lists all role names.',
       fields: {},
       operations: { list: () => ({ kind: 'list', keys: roles.names() }) },
     },
     {
       pattern: new RegExp(`roles/(?<role_name>${NAME})`),
-      about: 'A role: on what terms tokens are made with it.',
+      about: 'Manages a token role: the settings for tokens created with it.',
       fields: { role_name: ROLE_NAME, ...TOKEN_ROLE_FIELDS },
       operations: {
         read: (_, { role_name: name = '' }) => {

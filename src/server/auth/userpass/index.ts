@@ -42,7 +42,7 @@ export function createUserpass(options: UserpassOptions): Backend {
 
   return {
     type: 'userpass',
-    about: 'People log in with a name and a password.',
+    about: 'Authenticates users with a username and a password.',
     isUnauthenticated: (path) => path.startsWith('login/'),
     needsSudo: () => false,
     exists: (path) => userExists(users, path),
@@ -50,8 +50,8 @@ export function createUserpass(options: UserpassOptions): Backend {
     handle: router([
       {
         pattern: new RegExp(`login/(?<username>${NAME})`),
-        about: 'Logs a user in.',
-        fields: { username: USERNAME, password: { type: 'string', about: 'The password of the user.' } },
+        about: 'Logs in with a username and a password.',
+        fields: { username: USERNAME, password: { type: 'string', about: "The user's password." } },
         operations: { update: createLogin(users, cost) },
       },
       ...userRoutes({ users, random, cost }),

@@ -28,10 +28,10 @@ const MAX_PASSWORD_BYTES = 72
 export const USERNAME: Field = {
   type: 'string',
   in: 'path',
-  about: 'The name to log in with; its case does not matter.',
+  about: 'The username (case-insensitive).',
 }
-const PASSWORD: Field = { type: 'string', about: 'The password, of at most 72 bytes.' }
-const PASSWORD_HASH: Field = { type: 'string', about: 'Refused: this server takes the password itself.' }
+const PASSWORD: Field = { type: 'string', about: 'The password (at most 72 bytes).' }
+const PASSWORD_HASH: Field = { type: 'string', about: 'Not supported by this server: use password instead.' }
 
 const USER_PATH = new RegExp(`^users/(${NAME})$`)
 
@@ -85,13 +85,13 @@ export function userRoutes({ users, random, cost }: UserRoutesOptions): Route[] 
   return [
     {
       pattern: /users\/?/,
-      about: 'The names of all users.',
+      about: 'Lists all usernames.',
       fields: {},
       operations: { list: () => ({ kind: 'list', keys: users.names() }) },
     },
     {
       pattern: new RegExp(`users/(?<username>${NAME})`),
-      about: 'A user: a password, and what tokens a login with it gets.',
+      about: "Manages a user's password and token settings.",
       fields: { username: USERNAME, password: PASSWORD, password_hash: PASSWORD_HASH, ...USER_FIELDS },
       operations: {
         read: (_, parameters) => {
@@ -107,13 +107,13 @@ export function userRoutes({ users, random, cost }: UserRoutesOptions): Route[] 
     },
     {
       pattern: new RegExp(`users/(?<username>${NAME})/password`),
-      about: 'Changes the password of a user.',
+      about: "Changes a user's password.",
       fields: { username: USERNAME, password: PASSWORD, password_hash: PASSWORD_HASH },
       operations: { update: writePassword },
     },
     {
       pattern: new RegExp(`users/(?<username>${NAME})/policies`),
-      about: 'Changes the policies that tokens of a user get.',
+      about: "Changes the policies attached to a user's tokens.",
       fields: { username: USERNAME, ...POLICY_FIELDS },
       operations: { update: writePolicies },
     },
@@ -127,9 +127,9 @@ function baseOf(
   password: HashedPassword | undefined,
   creating: boolean,
 ): User {
-  if (creating && current !== undefined) throw invalidRequest('the user was created meanwhile: try again')
+  if (creating && current !== undefined) throw invalidRequest('another request just created this user: try again')
   if (!creating && current === undefined)
-    throw new LogicalError('unsupported-path', 'the user was deleted meanwhile', 'bare')
+    throw new LogicalError('unsupported-path', 'another request just deleted this user', 'bare')
   if (current !== undefined) return password === undefined ? current : { ...current, password }
   if (password === undefined) throw missingPassword()
   return newUser(name, password)
@@ -146,7 +146,7 @@ function passwordOf(data: JsonObject): string | undefined {
 /** Left out silently, it would leave a user whose password is not the one that was meant. */
 function refuseHash(data: JsonObject): void {
   if (isGiven(data, 'password_hash'))
-    throw invalidRequest('password_hash is not available here: set the password itself')
+    throw invalidRequest('password_hash is not supported by this server: use password instead')
 }
 
 function known(user: User | undefined): User {

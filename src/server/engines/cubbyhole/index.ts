@@ -35,10 +35,10 @@ interface CubbyholeOptions {
 const ROUTES: readonly PathShape[] = [
   {
     pattern: /(?<path>.*)/,
-    about: 'A secret of the token that asks: an object with any fields.',
+    about: "A secret in the calling token's cubbyhole. It can have any fields.",
     arbitrary: true,
     fields: {
-      path: { type: 'string', in: 'path', about: 'The secret, or of a list the folder, with its slashes.' },
+      path: { type: 'string', in: 'path', about: 'The path of the secret, or of the folder to list.' },
     },
     operations: { read: true, list: true, create: true, update: true, delete: true },
   },
@@ -88,7 +88,7 @@ export function createCubbyhole({ storage, now, changeKept }: CubbyholeOptions):
 
   return {
     type: 'cubbyhole',
-    about: 'Secrets that one token alone can reach, and that end with it.',
+    about: 'Private secret storage for each token. Deleted when the token expires or is revoked.',
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists(path, caller) {

@@ -38,10 +38,11 @@ interface Kv1Options {
 const ROUTES: readonly PathShape[] = [
   {
     pattern: /(?<path>.*)/,
-    about: 'A secret: an object with any fields. A field `ttl` or `lease` is told to readers as the time to keep it.',
+    about:
+      'A secret with any fields. A `ttl` or `lease` field is returned to clients as a hint for how long to cache it.',
     arbitrary: true,
     fields: {
-      path: { type: 'string', in: 'path', about: 'The secret, or of a list the folder, with its slashes.' },
+      path: { type: 'string', in: 'path', about: 'The path of the secret, or of the folder to list.' },
       ...PAGE_FIELDS,
     },
     operations: { read: true, list: true, scan: true, create: true, update: true, delete: true },
@@ -58,7 +59,7 @@ export function createKv1({ storage, now }: Kv1Options): Backend {
 
   return {
     type: 'kv',
-    about: 'Secrets without versions: a write replaces what was there (KV version 1).',
+    about: 'Stores unversioned secrets (KV version 1). Each write replaces the previous value.',
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists(path) {
@@ -78,7 +79,7 @@ export function createKv1({ storage, now }: Kv1Options): Backend {
       const { all, damaged } = await new UnversionedSecrets(storage).count()
       if (damaged > 0) {
         throw invalidRequest(
-          `cannot upgrade: ${damaged} of ${all} secrets cannot be read; restore the store from a backup, or write or delete these secrets`,
+          `cannot upgrade the mount because ${damaged} of ${all} secrets are unreadable: restore the store from a backup, or overwrite or delete those secrets`,
         )
       }
     },

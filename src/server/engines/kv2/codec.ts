@@ -104,7 +104,7 @@ export function encodeMetadata(meta: KeyMetadata): Uint8Array {
 
 /** @throws {KvStorageError} */
 export function decodeMetadata(bytes: Uint8Array): KeyMetadata {
-  const stored = parseStored(bytes, 'metadata of a key') as StoredKey
+  const stored = parseStored(bytes, 'key metadata') as StoredKey
   return {
     revision: stored.revision,
     currentVersion: stored.current,
@@ -142,7 +142,7 @@ export function encodeConfig(config: MountConfig): Uint8Array {
 
 /** @throws {KvStorageError} */
 export function decodeConfig(bytes: Uint8Array): MountConfig {
-  const stored = parseStored(bytes, 'configuration of a mount') as StoredConfig
+  const stored = parseStored(bytes, 'mount configuration') as StoredConfig
   return {
     maxVersions: stored.max_versions,
     casRequired: stored.cas_required,
@@ -156,7 +156,7 @@ export function encodeMark(revision: number): Uint8Array {
 
 /** @throws {KvStorageError} */
 export function decodeMark(bytes: Uint8Array): number {
-  return readHeader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength), 'mark of a key')
+  return readHeader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength), 'revision marker')
 }
 
 export function encodeValue(revision: number, document: string): Uint8Array {
@@ -168,7 +168,7 @@ export function encodeValue(revision: number, document: string): Uint8Array {
 /** The document's text. @throws {KvStorageError} */
 export function decodeValue(bytes: Uint8Array): { readonly revision: number; readonly document: string } {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  return { revision: readHeader(buffer, 'value of a version'), document: buffer.toString('utf8', HEADER_BYTES) }
+  return { revision: readHeader(buffer, 'secret version'), document: buffer.toString('utf8', HEADER_BYTES) }
 }
 
 function header(revision: number, length: number): Buffer {
@@ -191,5 +191,7 @@ function parseStored(bytes: Uint8Array, what: string): object {
 }
 
 function unknownFormat(what: string): KvStorageError {
-  return new KvStorageError(`the stored ${what} is not of format ${FORMAT}: a newer server wrote it, run that one`)
+  return new KvStorageError(
+    `the stored ${what} was written by a newer server and is not in format ${FORMAT}: upgrade the server`,
+  )
 }

@@ -5,7 +5,7 @@ import type { Engine, Operations } from './operations.ts'
 import { SETTING_FIELDS, settingsParameter } from './settings.ts'
 
 export const CONFIG: Description = {
-  about: 'Settings of the whole mount, which its keys may tighten.',
+  about: 'Reads or updates the mount-wide settings. Individual keys can add their own.',
   fields: SETTING_FIELDS,
 }
 

@@ -22,24 +22,34 @@ import { isObject, mergeObject, subkeysOf } from './merge-patch.ts'
 import { casParameter, versionParameter } from './parameters.ts'
 import { addVersion, type CasResult, checkCas, type KeyMetadata, softDelete, versionState } from './versions.ts'
 
-const VERSION: Field = { type: 'int', in: 'query', about: 'The version to read; the newest when left out, or 0.' }
+const VERSION: Field = {
+  type: 'int',
+  in: 'query',
+  about: 'The version to read. Omit it or pass 0 for the latest version.',
+}
 
 export const DATA: Description = {
-  about: 'A secret: its newest version or an older one. A write adds a version.',
+  about: 'Reads, writes or deletes a secret. Each write creates a new version.',
   fields: {
     path: KEY_PATH,
     version: VERSION,
-    data: { type: 'map', about: 'The secret: an object. Of a patch: what changes in it, null for what goes.' },
-    options: { type: 'map', about: 'With `cas`: the version that this write expects to be the newest; 0 for none.' },
+    data: {
+      type: 'map',
+      about: 'The secret data, as an object. In a patch, only the fields to change, with null to remove a field.',
+    },
+    options: {
+      type: 'map',
+      about: 'Write options. Set `cas` to the expected current version, or to 0 if the secret must not exist yet.',
+    },
   },
 }
 
 export const SUBKEYS: Description = {
-  about: 'The names in a secret, without its values.',
+  about: "Returns a secret's field names without their values.",
   fields: {
     path: KEY_PATH,
     version: VERSION,
-    depth: { type: 'int', in: 'query', about: 'How many levels of objects are shown; 0 for all.' },
+    depth: { type: 'int', in: 'query', about: 'Number of nesting levels to return. 0 returns all levels.' },
   },
 }
 
@@ -164,7 +174,7 @@ async function store(
   await engine.keys.change(path, transition, text)
   const { next } = transition
   const answer = versionAnswer(next, next.currentVersion)
-  if (answer === undefined) throw new Error('a version that was just added is not there')
+  if (answer === undefined) throw new Error('the version that was just added is missing')
   return { kind: 'data', data: answer }
 }
 
@@ -187,7 +197,7 @@ function checkedText(document: JsonObject): string {
     parseJson(text)
   } catch (error) {
     if (error instanceof JsonLimitError)
-      throw invalidRequest(`the patched secret is too complex: limit of ${error.limit}`)
+      throw invalidRequest(`the patched secret is too complex: it exceeds the ${error.limit} limit`)
     throw error
   }
   return text

@@ -85,7 +85,7 @@ export function createKv2(options: Kv2Options): Backend {
 
   return {
     type: 'kv',
-    about: 'Secrets with versions, settings and metadata (KV version 2).',
+    about: 'Stores versioned secrets with settings and metadata (KV version 2).',
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists(path) {
@@ -116,7 +116,7 @@ function section(description: Description, operations: Operations): Section {
 
 /** A path that is too long for the storage, or that it does not trust, is the client's fault. */
 function refuseUnstorablePath(error: unknown): never {
-  if (error instanceof StorageKeyError) throw invalidRequest(`no secret can lie at this path: ${error.message}`)
+  if (error instanceof StorageKeyError) throw invalidRequest(`invalid secret path: ${error.message}`)
   throw error
 }
 

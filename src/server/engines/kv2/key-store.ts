@@ -170,8 +170,8 @@ export class KeyStore {
 }
 
 function contradiction(path: string): KvStorageError {
-  const what = `the stored entries of the secret ${JSON.stringify(path)} contradict each other`
-  return new KvStorageError(`${what}: one was lost or replaced by an older one; restore the store from a backup`)
+  const what = `the stored records of secret ${JSON.stringify(path)} are inconsistent`
+  return new KvStorageError(`${what} (one was lost or rolled back): restore the store from a backup`)
 }
 
 /** A document weighs its text, the values parsed for the audit log, and their hashes. */

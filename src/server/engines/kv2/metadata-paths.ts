@@ -21,17 +21,17 @@ import { changeSettings, type KeySettings } from './versions.ts'
 const CUSTOM_METADATA = 'custom_metadata'
 
 export const METADATA: Description = {
-  about: 'What is known of a key: its versions and settings. A deletion takes the key with all its versions.',
+  about: "Reads or updates a key's metadata and settings. Delete removes the key and all its versions.",
   fields: {
     path: KEY_PATH,
     ...PAGE_FIELDS,
     ...SETTING_FIELDS,
-    custom_metadata: { type: 'map', about: 'Texts by name that are kept with the key.' },
+    custom_metadata: { type: 'map', about: 'Custom key-value pairs (strings) to store with the key.' },
   },
 }
 
 export const DETAILED_METADATA: Description = {
-  about: 'The names in a folder, and what is known of each key.',
+  about: 'Lists the keys in a folder with their metadata.',
   fields: { path: KEY_PATH, ...PAGE_FIELDS },
 }
 

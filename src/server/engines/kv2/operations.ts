@@ -14,7 +14,7 @@ export type Operations = Readonly<Partial<Record<Exclude<Operation, 'create'>, O
 export const KEY_PATH: Field = {
   type: 'string',
   in: 'path',
-  about: 'The key, or of a list the folder, with its slashes.',
+  about: 'The path of the key, or of the folder to list.',
 }
 
 export type ChangeVersions = (meta: KeyMetadata, now: number) => Transition

@@ -6,12 +6,13 @@ import type { MountConfig } from './versions.ts'
 export const SETTING_FIELDS: Fields = {
   max_versions: {
     type: 'int',
-    about: 'How many versions are kept; 0 leaves it to the mount, and there stands for 10.',
+    about: "Number of versions to keep. 0 uses the mount's setting, which defaults to 10.",
   },
-  cas_required: { type: 'bool', about: 'Whether every write must name the version that it expects to replace.' },
+  cas_required: { type: 'bool', about: 'Whether every write must use check-and-set (`cas`).' },
   delete_version_after: {
     type: 'duration',
-    about: 'After how long a version is deleted by itself; 0 for never, and of the mount a negative one as well.',
+    about:
+      'How long until a version is automatically deleted. 0 sets no limit. On the mount, a negative value turns this off for all keys.',
   },
 }
 

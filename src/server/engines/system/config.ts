@@ -57,10 +57,13 @@ export function configRoutes({ cors, auditedHeaders }: ConfigPort): Route[] {
   return [
     {
       pattern: /config\/cors/,
-      about: 'Which web pages may ask this server.',
+      about: 'Configures CORS: which browser origins may call this server.',
       fields: {
-        allowed_origins: { type: 'list', about: 'Origins as browsers send them, or `*` alone.' },
-        allowed_headers: { type: 'list', about: 'Headers that pages may send, beside those of this API.' },
+        allowed_origins: {
+          type: 'list',
+          about: 'The allowed origins, exactly as browsers send them, or a single `*` to allow all.',
+        },
+        allowed_headers: { type: 'list', about: 'Request headers to allow in addition to the standard Vault headers.' },
       },
       operations: {
         read: () => ({ kind: 'data', data: shownCors(cors.get()) }),
@@ -73,16 +76,16 @@ export function configRoutes({ cors, auditedHeaders }: ConfigPort): Route[] {
     },
     {
       pattern: /config\/auditing\/request-headers\/?/,
-      about: 'Which request headers stand in the audit log.',
+      about: 'Lists the request headers that are written to the audit log.',
       fields: {},
       operations: { read: () => ({ kind: 'data', data: { headers: shownHeaders(auditedHeaders.get()) } }) },
     },
     {
       pattern: /config\/auditing\/request-headers\/(?<header>[^/]+)/,
-      about: 'Whether a request header stands in the audit log.',
+      about: 'Configures whether a request header is written to the audit log.',
       fields: {
         header: { type: 'string', in: 'path', about: 'The name of the header.' },
-        hmac: { type: 'bool', about: 'Whether its value is hashed.' },
+        hmac: { type: 'bool', about: "Whether the header's value is hashed in the audit log." },
       },
       operations: {
         read: (_, { header: name = '' }) => {
@@ -107,7 +110,7 @@ function corsOf(data: JsonObject): CorsConfig {
     throw invalidRequest("to allow all origins the '*' must be the only value for allowed_origins")
   const allowedHeaders = stringListField(data, 'allowed_headers')?.filter((header) => header !== '') ?? []
   if (!allowedHeaders.every((header) => HEADER_NAME.test(header)))
-    throw invalidRequest('allowed_headers holds something that is no name of a header')
+    throw invalidRequest('allowed_headers contains an invalid header name')
   return { allowedOrigins, allowedHeaders }
 }
 
@@ -121,8 +124,8 @@ function shownCors(config: CorsConfig | null): JsonObject {
 }
 
 function withHeader(name: string, { data }: LogicalRequest): (now: AuditedHeaders) => AuditedHeaders {
-  if (!HEADER_NAME.test(name)) throw invalidRequest('this is no name of a header')
-  if (NEVER_LOGGED.has(name)) throw invalidRequest('this header is never logged: it carries the token')
+  if (!HEADER_NAME.test(name)) throw invalidRequest('invalid header name')
+  if (NEVER_LOGGED.has(name)) throw invalidRequest('this header cannot be audited because it can contain a token')
   const hmac = boolField(data, 'hmac') ?? false
   return (now) => ({ ...without(now, name), [name]: { hmac } })
 }

@@ -69,28 +69,35 @@ export function factRoutes(facts: FactsPort, now: () => number): Route[] {
   return [
     {
       pattern: /version-history\/?/,
-      about: 'The versions that have served this store.',
+      about: 'Lists the server versions that have run on this store.',
       fields: {},
       operations: { list: () => history(facts) },
     },
-    reading(/host-info/, 'What the machine is, and how busy.', () =>
+    reading(/host-info/, 'Returns information about the host and its resource usage.', () =>
       data({ timestamp: formatInstant(now()), ...facts.host() }),
     ),
-    reading(/in-flight-req/, 'The requests under way.', () => ({ kind: 'document', data: inFlight(facts) })),
-    reading(/config\/state\/sanitized/, 'What the server was started with, without secrets.', () =>
+    reading(/in-flight-req/, 'Returns the requests that are in progress.', () => ({
+      kind: 'document',
+      data: inFlight(facts),
+    })),
+    reading(/config\/state\/sanitized/, "Returns the server's startup configuration, without secrets.", () =>
       data(facts.config()),
     ),
-    reading(/internal\/counters\/requests/, 'Nothing any more: Vault has removed what was here.', () => {
+    reading(/internal\/counters\/requests/, 'No longer available: Vault has removed this endpoint.', () => {
       throw new LogicalError('unsupported-path', 'The functionality has been removed on this path', 'bare')
     }),
-    reading(/internal\/counters\/tokens/, 'How many service tokens there are.', () =>
+    reading(/internal\/counters\/tokens/, 'Returns the number of service tokens.', () =>
       data({ counters: { service_tokens: { total: facts.tokens().stored } } }),
     ),
-    reading(/internal\/counters\/entities/, 'How many entities there are.', () =>
+    reading(/internal\/counters\/entities/, 'Returns the number of entities.', () =>
       data({ counters: { entities: { total: facts.entities() } } }),
     ),
-    reading(/replication\/status/, 'Says that there is no replication.', () => data({ mode: 'disabled' })),
-    reading(/experiments/, 'Experiments that can be switched on: none.', () => data({ available: [], enabled: [] })),
+    reading(/replication\/status/, 'Returns the replication status, which is always disabled.', () =>
+      data({ mode: 'disabled' }),
+    ),
+    reading(/experiments/, 'Lists the available experiments. This server has none.', () =>
+      data({ available: [], enabled: [] }),
+    ),
   ]
 }
 

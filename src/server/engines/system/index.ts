@@ -58,7 +58,7 @@ export function createSystem(host: SystemHost, policies: PolicyStore, passwordPo
     ...generateRootRoutes(host.rootGeneration),
     {
       pattern: /ha-status/,
-      about: 'The nodes: this one.',
+      about: 'Lists the cluster nodes. This server is always the only node.',
       fields: {},
       operations: { read: () => ({ kind: 'data', data: { nodes: [nodeOf(host)] } }) },
     },
@@ -73,7 +73,7 @@ export function createSystem(host: SystemHost, policies: PolicyStore, passwordPo
     ...(host.loggers === undefined ? [] : loggerRoutes(host.loggers)),
     {
       pattern: /seal|step-down/,
-      about: 'Seals the server. There is no other node that a step down would give way to: it does nothing.',
+      about: '`seal` seals the server. `step-down` does nothing, because there is no other node.',
       fields: {},
       operations: {
         update: async ({ path }) => {
@@ -85,7 +85,7 @@ export function createSystem(host: SystemHost, policies: PolicyStore, passwordPo
   ])
   return {
     type: 'system',
-    about: 'The server itself: mounts, policies, audit devices, leases, keys.',
+    about: 'Manages the server: mounts, policies, audit devices, leases and keys.',
     isUnauthenticated: (path) => UNAUTHENTICATED.test(path),
     needsSudo: (path) => SUDO.test(path) || LEASE_SUDO.test(path),
     exists: () => undefined,

@@ -20,34 +20,38 @@ import type { LeasePort, SystemHost } from './host.ts'
 export const LEASE_SUDO: RegExp =
   /^(?:leases(?:\/count)?|leases\/lookup\/.*|(?:leases\/)?revoke-(?:prefix|force)(?:\/.*)?)$/
 
-const LEASE_ID: Field = { type: 'string', about: 'The lease that is meant.' }
-const URL_LEASE_ID: Field = { type: 'string', in: 'path', about: 'The lease that is meant; counts before lease_id.' }
-const PREFIX: Field = { type: 'string', in: 'path', about: 'The path that made the leases, or the beginning of it.' }
-const TYPE: Field = { type: 'string', in: 'query', about: '`irrevocable`, the only one that can be asked for.' }
+const LEASE_ID: Field = { type: 'string', about: 'The lease ID.' }
+const URL_LEASE_ID: Field = { type: 'string', in: 'path', about: 'The lease ID. Takes precedence over lease_id.' }
+const PREFIX: Field = {
+  type: 'string',
+  in: 'path',
+  about: 'The path that created the leases, or a prefix of that path.',
+}
+const TYPE: Field = { type: 'string', in: 'query', about: 'The lease type. Only `irrevocable` is supported.' }
 
 export function leaseRoutes({ leases, now }: SystemHost): Route[] {
   return [
     {
       pattern: /leases/,
-      about: 'Leases that could not be ended.',
+      about: 'Lists the leases that could not be revoked.',
       fields: { type: TYPE },
       operations: { read: (request) => irrevocable(request, { leases: [] }) },
     },
     {
       pattern: /leases\/count/,
-      about: 'How many leases could not be ended.',
+      about: 'Counts the leases that could not be revoked.',
       fields: { type: TYPE },
       operations: { read: (request) => irrevocable(request, { counts: {} }) },
     },
     {
       pattern: /leases\/lookup/,
-      about: 'What is known of a lease.',
+      about: 'Returns the properties of a lease.',
       fields: { lease_id: LEASE_ID },
       operations: { update: (request) => lookup(leases, request, now()) },
     },
     {
       pattern: /leases\/lookup\/(?<prefix>.*)/,
-      about: 'The leases below a path.',
+      about: 'Lists the leases under a path.',
       fields: { prefix: PREFIX },
       operations: {
         list: async (_, { prefix = '' }) => ({ kind: 'list', keys: await leases.namesBelow(prefix) }),
@@ -55,13 +59,13 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
     },
     {
       pattern: /(?:leases\/)?renew(?:\/(?<url_lease_id>.+))?/,
-      about: 'Renews a lease: refused for those of tokens, which are renewed at auth/token.',
+      about: 'Renews a lease. Token leases are rejected: renew tokens through auth/token.',
       fields: { url_lease_id: URL_LEASE_ID, lease_id: LEASE_ID },
       operations: { update: (request, parameters) => renew(leases, leaseId(request, parameters)) },
     },
     {
       pattern: /(?:leases\/)?revoke(?:\/(?<url_lease_id>.+))?/,
-      about: 'Ends a lease, and what it was for.',
+      about: 'Revokes a lease and its token.',
       fields: { url_lease_id: URL_LEASE_ID, lease_id: LEASE_ID },
       operations: {
         update: async (request, parameters) => {
@@ -73,7 +77,7 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
     {
       // Force means: forget the lease even if the backend cannot end it. Here it always can.
       pattern: /(?:leases\/)?revoke-(?:prefix|force)\/(?<prefix>.+?)\/?/,
-      about: 'Ends all leases below a path.',
+      about: 'Revokes all leases under a path.',
       fields: { prefix: PREFIX },
       operations: {
         update: async (_, { prefix = '' }) => {
@@ -84,7 +88,7 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
     },
     {
       pattern: /leases\/tidy/,
-      about: 'Takes away what leases that are gone have left behind.',
+      about: 'Cleans up records left by expired or revoked leases.',
       fields: {},
       operations: {
         update: async () => {

@@ -26,8 +26,8 @@ const LEVELS: ReadonlyMap<string, LoggerLevel> = new Map([
   ['err', 'error'],
 ])
 
-const NAME: Field = { type: 'string', in: 'path', about: 'The part of the server, by the name that its lines bear.' }
-const LEVEL: Field = { type: 'string', about: '`trace`, `debug`, `info`, `warn` or `error`.' }
+const NAME: Field = { type: 'string', in: 'path', about: 'The logger name, as it appears in log lines.' }
+const LEVEL: Field = { type: 'string', about: 'The log level: `trace`, `debug`, `info`, `warn` or `error`.' }
 
 export function loggerRoutes(loggers: LoggersPort): Route[] {
   const levelOf = (part: string): LoggerLevel | undefined => {
@@ -43,7 +43,7 @@ export function loggerRoutes(loggers: LoggersPort): Route[] {
   return [
     {
       pattern: /loggers\/?/,
-      about: 'How much each part of the server tells in its log.',
+      about: 'Reads, sets or resets the log level of all loggers.',
       fields: { level: LEVEL },
       operations: {
         read: () => ({ kind: 'data', data: { ...loggers.levels() } }),
@@ -53,7 +53,7 @@ export function loggerRoutes(loggers: LoggersPort): Route[] {
     },
     {
       pattern: /loggers\/(?<name>[^/]+)/,
-      about: 'How much one part of the server tells in its log.',
+      about: 'Reads, sets or resets the log level of one logger.',
       fields: { name: NAME, level: LEVEL },
       operations: {
         read: (_, { name = '' }) => {

@@ -43,8 +43,10 @@ export function metricsRoutes(facts: FactsPort, now: () => number): Route[] {
   return [
     {
       pattern: /metrics/,
-      about: 'Counts, for those who watch the server.',
-      fields: { format: { type: 'string', in: 'query', about: '`prometheus`, or nothing for JSON.' } },
+      about: 'Returns server metrics for monitoring.',
+      fields: {
+        format: { type: 'string', in: 'query', about: 'The output format: `prometheus`, or omit it for JSON.' },
+      },
       operations: { read },
     },
   ]
@@ -66,33 +68,47 @@ function metricsOf(facts: FactsPort, { stored, expiring }: TokenCount): readonly
   const { logical, auth } = facts.mounts()
   const { rss, heapUsed } = facts.memory()
   const devices = facts.audit()
-  const mounts = 'Mounts of a kind.'
+  const mounts = 'Number of mounts, by type.'
   return [
     gauge('vault.core.unsealed', '1 while the server is unsealed.', 1),
-    gauge('vault.core.active', '1: there is one node.', 1),
-    gauge('vault.core.in_flight_requests', 'Requests under way.', facts.underWay().length),
+    gauge('vault.core.active', 'Always 1, because this server is the only node.', 1),
+    gauge('vault.core.in_flight_requests', 'Number of requests in progress.', facts.underWay().length),
     gauge('vault.core.mount_table.num_entries', mounts, logical, { type: 'logical' }),
     gauge('vault.core.mount_table.num_entries', mounts, auth, { type: 'auth' }),
     gauge('vault.token.count', 'Live service tokens, counted once a minute.', stored),
     gauge('vault.expire.num_leases', 'Tokens that expire, counted once a minute.', expiring),
-    gauge('vault.identity.num_entities', 'Entities.', facts.entities()),
-    gauge('vault.runtime.sys_bytes', 'Memory of the process.', rss),
-    gauge('vault.runtime.alloc_bytes', 'Memory in use by the heap.', heapUsed),
-    summary('vault.core.handle_request', 'Requests with a token, ms.', times.requests),
-    summary('vault.core.handle_login_request', 'Logins, and other requests that need no token, ms.', times.logins),
-    summary('vault.audit.log_request', 'Entries of requests until devices have them, ms.', times.audit.requests),
-    summary('vault.audit.log_response', 'Entries of answers until devices have them, ms.', times.audit.responses),
+    gauge('vault.identity.num_entities', 'Number of identity entities.', facts.entities()),
+    gauge('vault.runtime.sys_bytes', 'Resident memory of the process, in bytes.', rss),
+    gauge('vault.runtime.alloc_bytes', 'Heap memory in use, in bytes.', heapUsed),
+    summary('vault.core.handle_request', 'Duration of authenticated requests, in milliseconds.', times.requests),
+    summary(
+      'vault.core.handle_login_request',
+      'Duration of logins and other unauthenticated requests, in milliseconds.',
+      times.logins,
+    ),
+    summary(
+      'vault.audit.log_request',
+      'Time to write a request entry to the audit devices, in milliseconds.',
+      times.audit.requests,
+    ),
+    summary(
+      'vault.audit.log_response',
+      'Time to write a response entry to the audit devices, in milliseconds.',
+      times.audit.responses,
+    ),
     ...facts
       .answers()
       .map(({ operation, status, count }) =>
-        counter('vault.core.answers', 'Requests answered since the process started.', count, { operation, status }),
+        counter('vault.core.answers', 'Responses sent since the process started.', count, { operation, status }),
       ),
-    counter('vault.core.logins', 'Logins that gave a token.', facts.logins()),
+    counter('vault.core.logins', 'Logins that issued a token.', facts.logins()),
     ...devices.map(({ path, stored: taken }) =>
-      counter('vault.audit.log_entries', 'Entries that a device took since the unseal.', taken, { device: path }),
+      counter('vault.audit.log_entries', 'Entries written to an audit device since the last unseal.', taken, {
+        device: path,
+      }),
     ),
     ...devices.map(({ path, refused }) =>
-      counter('vault.audit.log_failures', 'Entries that a device did not take.', refused, { device: path }),
+      counter('vault.audit.log_failures', 'Entries that an audit device failed to write.', refused, { device: path }),
     ),
   ]
 }

@@ -26,18 +26,21 @@ export const INHERIT: MountConfig = {
 
 const TOKEN_TYPES = new Set(['default-service', 'default-batch', 'service', 'batch'])
 
-const DESCRIPTION: Field = { type: 'string', about: 'For people.' }
-const OPTIONS: Field = { type: 'map', about: 'Options of the engine; `version` of a KV engine is 1 or 2.' }
+const DESCRIPTION: Field = { type: 'string', about: 'A human-readable description.' }
+const OPTIONS: Field = { type: 'map', about: 'Engine options. For a KV engine, `version` is 1 or 2.' }
 
 /** What `newMount` reads. */
 export const MOUNT_FIELDS: Fields = {
-  type: { type: 'string', about: 'Which engine or auth method it is.' },
+  type: { type: 'string', about: 'The type of secrets engine or auth method.' },
   description: DESCRIPTION,
   options: OPTIONS,
-  config: { type: 'map', about: 'Settings as tuning takes them.' },
-  local: { type: 'bool', about: 'Kept and shown alone: there is no cluster.' },
-  seal_wrap: { type: 'bool', about: 'Kept and shown alone: there is no hardware module.' },
-  external_entropy_access: { type: 'bool', about: 'Kept and shown alone: there is no hardware module.' },
+  config: { type: 'map', about: 'Mount settings, with the same fields as the tune endpoint.' },
+  local: { type: 'bool', about: 'Stored but has no effect, because this server is not clustered.' },
+  seal_wrap: { type: 'bool', about: 'Stored but has no effect, because this server does not use an HSM.' },
+  external_entropy_access: {
+    type: 'bool',
+    about: 'Stored but has no effect, because this server does not use an HSM.',
+  },
 }
 
 /** What `tuned` reads. */
@@ -47,26 +50,47 @@ export function tuningFields(family: MountFamily): Fields {
     options: OPTIONS,
     default_lease_ttl: {
       type: 'duration',
-      about: 'How long what it gives lives at first; `system` leaves that to the server.',
+      about: "The mount's default lease TTL. `system` uses the server's default.",
     },
     max_lease_ttl: {
       type: 'duration',
-      about: 'How long what it gives lives at most; `system` leaves that to the server.',
+      about: "The mount's maximum lease TTL. `system` uses the server's maximum.",
     },
-    force_no_cache: { type: 'bool', about: 'Kept and shown alone: no cache stands before a mount.' },
+    force_no_cache: {
+      type: 'bool',
+      about: 'Stored but has no effect, because there is no mount-level cache to disable.',
+    },
     listing_visibility: {
       type: 'string',
-      about: 'With `unauth`, it is told of without a token; `hidden` is as nothing.',
+      about: '`unauth` lists the mount to unauthenticated clients. `hidden` is the same as the default.',
     },
-    audit_non_hmac_request_keys: { type: 'list', about: 'Fields of requests that stand in the audit log in clear.' },
-    audit_non_hmac_response_keys: { type: 'list', about: 'Fields of answers that stand in the audit log in clear.' },
-    passthrough_request_headers: { type: 'list', about: 'Kept and shown alone: no engine reads headers.' },
-    allowed_response_headers: { type: 'list', about: 'Kept and shown alone: no engine sets headers.' },
+    audit_non_hmac_request_keys: {
+      type: 'list',
+      about: 'Request fields that are written to the audit log in plaintext.',
+    },
+    audit_non_hmac_response_keys: {
+      type: 'list',
+      about: 'Response fields that are written to the audit log in plaintext.',
+    },
+    passthrough_request_headers: {
+      type: 'list',
+      about: 'Stored but has no effect, because no engine reads request headers.',
+    },
+    allowed_response_headers: {
+      type: 'list',
+      about: 'Stored but has no effect, because no engine sets response headers.',
+    },
     token_type: {
       type: 'string',
-      about: family === 'auth' ? 'The type of tokens that its logins get.' : 'Refused: auth methods alone have one.',
+      about:
+        family === 'auth'
+          ? 'The type of token that logins through this auth method receive.'
+          : 'Not allowed here: only auth methods have a token type.',
     },
-    user_lockout_config: { type: 'map', about: 'After how many failures a name is locked out, and for how long.' },
+    user_lockout_config: {
+      type: 'map',
+      about: 'User lockout settings: how many failed logins lock a user out, and for how long.',
+    },
   }
 }
 
@@ -100,7 +124,7 @@ function engineOf(named: string, version: string | undefined): { type: string; v
 
 function kvVersion(version: string): '1' | '2' {
   if (version === '1' || version === '2') return version
-  throw invalidRequest('invalid version provided: kv has the versions 1 and 2')
+  throw invalidRequest('invalid version provided: kv supports versions 1 and 2')
 }
 
 /** What a tuning request changes. @throws {LogicalError} 400 */

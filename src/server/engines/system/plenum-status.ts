@@ -10,7 +10,7 @@ export function statusRoutes(host: SystemHost): Route[] {
   return [
     {
       pattern: /plenum\/status/,
-      about: 'How the server does. No Vault has it.',
+      about: "Returns the server's status. A Plenum extension that Vault does not have.",
       fields: {},
       operations: { read: () => show(host) },
     },

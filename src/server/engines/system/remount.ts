@@ -36,24 +36,24 @@ export function remountRoutes(host: SystemHost): Route[] {
     return {
       kind: 'data',
       data: { migration_id: id },
-      warnings: ['Mount migration has been done. The status can be read with the migration ID'],
+      warnings: ['Mount migration is complete. Use the migration ID to read its status'],
     }
   }
 
   return [
     {
       pattern: /remount/,
-      about: 'Gives a mount another path.',
+      about: 'Moves a mount to a new path.',
       fields: {
-        from: { type: 'string', about: 'The path that it has.' },
-        to: { type: 'string', about: 'The path that it is to have.' },
+        from: { type: 'string', about: 'The current mount path.' },
+        to: { type: 'string', about: 'The new mount path.' },
       },
       operations: { update: remount },
     },
     {
       pattern: /remount\/status\/(?<migration_id>[^/]+)/,
-      about: 'How far a remount is.',
-      fields: { migration_id: { type: 'string', in: 'path', about: 'The id that the remount has told.' } },
+      about: 'Returns the status of a remount.',
+      fields: { migration_id: { type: 'string', in: 'path', about: 'The migration ID that the remount returned.' } },
       operations: {
         read: (_, { migration_id: id = '' }): LogicalResponse => {
           const migration = done.get(id)

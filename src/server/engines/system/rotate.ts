@@ -13,7 +13,7 @@ export function rotateRoutes(keys: KeysPort): Route[] {
   return [
     {
       pattern: /key-status/,
-      about: 'The key that encrypts what is written now.',
+      about: 'Returns information about the active encryption key.',
       fields: {},
       operations: {
         read: () => {
@@ -24,7 +24,7 @@ export function rotateRoutes(keys: KeysPort): Route[] {
     },
     {
       pattern: /rotate(?:\/keyring)?/,
-      about: 'Makes a new key; what older ones have encrypted stays readable.',
+      about: 'Rotates the encryption key. Data encrypted with older keys stays readable.',
       fields: {},
       operations: {
         update: async () => {
@@ -35,11 +35,11 @@ export function rotateRoutes(keys: KeysPort): Route[] {
     },
     {
       pattern: /rotate\/(?:keyring\/)?config/,
-      about: 'When a new key is made without being asked for.',
+      about: 'Configures automatic rotation of the encryption key.',
       fields: {
-        enabled: { type: 'bool', about: 'Whether that is ever done.' },
-        max_operations: { type: 'int', about: 'After how many encryptions.' },
-        interval: { type: 'duration', about: 'After how long; 0 for never.' },
+        enabled: { type: 'bool', about: 'Whether automatic rotation is enabled.' },
+        max_operations: { type: 'int', about: 'Number of encryptions after which the key is rotated.' },
+        interval: { type: 'duration', about: 'Time after which the key is rotated. 0 turns off time-based rotation.' },
       },
       operations: { read: () => readConfig(keys), update: (request) => writeConfig(keys, request) },
     },

@@ -32,23 +32,37 @@ export function toolRoutes(tools: ToolsPort): Route[] {
     {
       // A number alone is how many, any other word is from where.
       pattern: /tools\/random(?:\/(?<source>[A-Za-z]\w*))?(?:\/(?<urlbytes>\d+))?/,
-      about: 'Random bytes.',
+      about: 'Generates random bytes.',
       fields: {
-        source: { type: 'string', about: '`platform`, `seal` or `all`, which all are the platform here.' },
-        urlbytes: { type: 'string', in: 'path', about: 'How many; counts before bytes.' },
-        bytes: { type: 'int', about: 'How many; 32 when left out.' },
-        format: { type: 'string', about: '`base64` or `hex`.' },
+        source: {
+          type: 'string',
+          about: "The entropy source: `platform`, `seal` or `all`. This server always uses the platform's.",
+        },
+        urlbytes: {
+          type: 'string',
+          in: 'path',
+          about: 'Number of bytes to generate. Takes precedence over the bytes parameter.',
+        },
+        bytes: { type: 'int', about: 'Number of bytes to generate. Defaults to 32.' },
+        format: { type: 'string', about: 'The output encoding: `base64` or `hex`.' },
       },
       operations: { update: (request, parameters) => random(tools, request, parameters) },
     },
     {
       pattern: /tools\/hash(?:\/(?<urlalgorithm>[^/]+))?/,
-      about: 'The hash of some bytes.',
+      about: 'Hashes the input.',
       fields: {
-        urlalgorithm: { type: 'string', in: 'path', about: 'The algorithm; counts before algorithm.' },
-        algorithm: { type: 'string', about: '`sha2-256` when left out; or -224, -384, -512, and `sha3-` with these.' },
-        input: { type: 'string', about: 'The bytes, in base64.' },
-        format: { type: 'string', about: '`hex` or `base64`.' },
+        urlalgorithm: {
+          type: 'string',
+          in: 'path',
+          about: 'The hash algorithm. Takes precedence over the algorithm parameter.',
+        },
+        algorithm: {
+          type: 'string',
+          about: 'The hash algorithm: `sha2-` or `sha3-` followed by 224, 256, 384 or 512. Defaults to `sha2-256`.',
+        },
+        input: { type: 'string', about: 'The data to hash, base64-encoded.' },
+        format: { type: 'string', about: 'The output encoding: `hex` or `base64`.' },
       },
       operations: { update: (request, parameters) => hash(tools, request, parameters) },
     },
@@ -84,8 +98,8 @@ function hash(tools: ToolsPort, { data }: LogicalRequest, { urlalgorithm: inPath
   return { kind: 'data', data: { sum: tools.digest(algorithm, Buffer.from(input, 'base64')).toString(encoding) } }
 }
 
-function encodingOf(data: JsonObject, usual: 'hex' | 'base64'): 'hex' | 'base64' {
-  const format = stringField(data, 'format') ?? usual
+function encodingOf(data: JsonObject, defaultFormat: 'hex' | 'base64'): 'hex' | 'base64' {
+  const format = stringField(data, 'format') ?? defaultFormat
   if (format === 'hex' || format === 'base64') return format
   throw invalidRequest(`unsupported encoding format ${JSON.stringify(format)}; must be "hex" or "base64"`)
 }

@@ -16,7 +16,7 @@ export function uiRoutes(host: SystemHost): Route[] {
   return [
     {
       pattern: /internal\/ui\/mounts\/?/,
-      about: 'The mounts that one may see.',
+      about: 'Lists the mounts that the caller can see.',
       fields: {},
       operations: {
         read: ({ clientToken }) => {
@@ -35,8 +35,8 @@ export function uiRoutes(host: SystemHost): Route[] {
     },
     {
       pattern: /internal\/ui\/mounts\/(?<path>.+)/,
-      about: 'The mount that a path belongs to.',
-      fields: { path: { type: 'string', in: 'path', about: 'A mount, or any path below it.' } },
+      about: 'Returns the mount that contains a path.',
+      fields: { path: { type: 'string', in: 'path', about: 'A mount path, or any path under it.' } },
       operations: {
         read: ({ clientToken }, { path = '' }): LogicalResponse => {
           const token = host.tokenByText(clientToken)
@@ -55,7 +55,7 @@ export function uiRoutes(host: SystemHost): Route[] {
     },
     {
       pattern: /internal\/specs\/openapi/,
-      about: 'What there is, as an OpenAPI document: of the mounts that one may see.',
+      about: 'Returns an OpenAPI document for the mounts that the caller can see.',
       fields: {},
       operations: {
         read: ({ clientToken }) => ({ kind: 'document', data: host.openApi(host.tokenByText(clientToken)) }),
@@ -63,7 +63,7 @@ export function uiRoutes(host: SystemHost): Route[] {
     },
     {
       pattern: /internal\/ui\/namespaces/,
-      about: 'The namespaces that one may see: the root alone.',
+      about: 'Lists the namespaces that the caller can see. Only the root namespace exists.',
       fields: {},
       operations: {
         read: ({ clientToken }) => {
@@ -75,7 +75,7 @@ export function uiRoutes(host: SystemHost): Route[] {
     },
     {
       pattern: /internal\/ui\/resultant-acl/,
-      about: 'What the policies of the token that asks add up to.',
+      about: "Returns the combined ACL of the calling token's policies.",
       fields: {},
       operations: {
         read: ({ caller }) => {

@@ -19,26 +19,26 @@ export function wrappingRoutes(wrapping: WrappingPort): Route[] {
   return [
     {
       pattern: /wrapping\/wrap/,
-      about: 'Wraps what is sent: any object.',
+      about: 'Wraps the request body, which can be any JSON object.',
       arbitrary: true,
       fields: {},
       operations: { update: wrap },
     },
     {
       pattern: /wrapping\/lookup/,
-      about: 'What is known of a wrapping token; it stays as it is.',
+      about: 'Returns the properties of a wrapping token without consuming it.',
       fields: { token: { ...TOKEN, in: 'both' } },
       operations: { read: find, update: find },
     },
     {
       pattern: /wrapping\/unwrap/,
-      about: 'The answer that a wrapping token holds; the token ends.',
+      about: 'Returns the wrapped response and revokes the wrapping token.',
       fields: { token: TOKEN },
       operations: { update: (request) => unwrap(wrapping, request) },
     },
     {
       pattern: /wrapping\/rewrap/,
-      about: 'Another wrapping token for the same answer; the first one ends.',
+      about: 'Moves a wrapped response to a new wrapping token and revokes the old token.',
       fields: { token: TOKEN },
       operations: { update: (request) => rewrap(wrapping, request) },
     },
