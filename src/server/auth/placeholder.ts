@@ -1,8 +1,8 @@
 /**
- * Auth methods of Vault that this server cannot log in with. They can be enabled, listed and tuned, so that what
- * manages mounts (hvac, Terraform) works; every path below them says plainly that there is nothing behind it.
+ * Placeholders for Vault auth methods that this server does not implement. They can be enabled, listed and tuned, so
+ * tools that manage mounts (hvac, Terraform) work. Every path under them returns an error that explains this.
  *
- * Nothing is open: without a token the answer is that of any path. No grant ever comes from here.
+ * All paths require a token, as elsewhere. A placeholder never approves a login.
  */
 import { type Backend, LogicalError } from '../logical/index.ts'
 
@@ -24,7 +24,7 @@ const METHODS: ReadonlySet<string> = new Set([
   'radius',
 ])
 
-/** `undefined` for a type that Vault does not have either. */
+/** Creates a placeholder backend. Returns `undefined` if `type` is not a Vault auth method either. */
 export function createPlaceholder(type: string): Backend | undefined {
   if (!METHODS.has(type)) return undefined
   const handle = (): never => {
@@ -40,7 +40,7 @@ export function createPlaceholder(type: string): Backend | undefined {
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists: () => undefined,
-    // Any path has help, which says the same; none has an operation.
+    // A catch-all route, so that every path returns the same help text. It supports no operations.
     handle: Object.assign(handle, { routes: [{ pattern: /(?<path>.*)/, operations: {} }] }),
   }
 }

@@ -1,4 +1,4 @@
-/** `user_lockout "all" { … }`: after how many failed logins a name is locked out, by type of auth method. */
+/** Parses `user_lockout "all" { … }` blocks, which configure lockout after failed logins for each auth method type. */
 import {
   LOCKOUT_SCOPES,
   type LockoutScope,
@@ -15,14 +15,14 @@ export function readUserLockouts(file: Section): UserLockoutSettings {
     const scope = LOCKOUT_SCOPES.find((one) => one === label.toLowerCase())
     const read = readUserLockout(section)
     if (scope === undefined) section.refuse(`unsupported lockout type: expected one of ${LOCKOUT_SCOPES.join(', ')}`)
-    // In Vault the last one wins, and what the first says is lost without a word.
+    // Vault silently discards all but the last block for a type. Report an error instead.
     else if (configured.has(scope)) section.refuse('duplicate block for this type: merge the settings into one block')
     else configured.set(scope, read)
   }
   return Object.fromEntries(configured)
 }
 
-/** What several files say together: field by field, the last that says it. */
+/** Merges the settings of several files. For each field, the last file that sets it wins. */
 export function mergeUserLockouts(files: readonly UserLockoutSettings[]): UserLockoutSettings {
   const merged = LOCKOUT_SCOPES.flatMap((scope) => {
     const configured = files.flatMap((file) => file[scope] ?? [])
@@ -50,7 +50,10 @@ function readUserLockout(section: Section): ConfiguredUserLockout {
   return read
 }
 
-/** Vault takes 0 for no lock at all, as it takes a threshold of 0 for one after the first failure: neither is meant. */
+/**
+ * Reads a duration that must not be 0. In Vault, a duration of 0 never locks and a threshold of 0 locks after the first
+ * failure. Neither is likely to be intended.
+ */
 function positive(section: Section, key: string): number | undefined {
   const seconds = section.duration(key)
   if (seconds !== 0) return seconds

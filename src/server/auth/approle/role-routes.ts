@@ -1,4 +1,4 @@
-/** `role` and `role/:name` with its single settings. */
+/** Routes for `role`, `role/:name` and the role's individual settings. */
 import { isGiven, stringField } from '../../logical/fields.ts'
 import {
   type Field,
@@ -33,7 +33,7 @@ export const ROLE_NAME: Field = { type: 'string', in: 'path', about: 'The role n
 
 const ROLE_PATH = new RegExp(`^role/(${NAME})$`)
 
-/** For the existence check: `undefined` for a path that is not a role's. */
+/** Checks whether the role at `path` exists. Returns `undefined` if `path` is not a role path. */
 export function roleExists(roles: RoleStore, path: string): boolean | undefined {
   const name = ROLE_PATH.exec(path)?.[1]
   return name === undefined ? undefined : roles.get(name.toLowerCase()) !== undefined
@@ -50,7 +50,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     const creating = request.operation === 'create'
     let warnings: readonly string[] = []
     await roles.change(name, (current) => {
-      // The policy has allowed one of the two; what another request did meanwhile must not turn it into the other.
+      // The ACL check allowed either a create or an update. A concurrent request must not turn one into the other.
       if (!creating && current === undefined) {
         throw new LogicalError('unsupported-path', `role name ${JSON.stringify(name)} doesn't exist`, 'bare')
       }
@@ -63,7 +63,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     return { kind: 'none', warnings }
   }
 
-  /** Changes a role that must exist; who names another one has the path wrong. */
+  /** Updates an existing role. An unknown role is reported as an unsupported path. */
   async function change(name: string, data: JsonObject): Promise<LogicalResponse> {
     let warnings: readonly string[] = []
     await roles.change(name, (current) => {
@@ -146,14 +146,14 @@ function roleFields(names: readonly string[]): Fields {
   return Object.fromEntries(Object.entries(ROLE_FIELDS).filter(([name]) => names.includes(name)))
 }
 
-/** One setting that has a path of its own. */
+/** A role setting that has its own API path. */
 interface Setting {
-  /** Fields of a write that count. */
+  /** The request fields that a write accepts. */
   readonly fields: readonly string[]
-  /** What the refusal of a write without them names. */
+  /** The field name to report when a write includes none of `fields`. */
   readonly missing: string
   readonly show: (role: Role) => JsonObject
-  /** What a delete writes. */
+  /** The default values that a delete restores. */
   readonly reset: JsonObject
   readonly warnings?: readonly string[]
 }
@@ -162,7 +162,7 @@ function shown(role: Role, field: string): JsonObject {
   return { [field]: showRole(role)[field] ?? null }
 }
 
-/** A setting whose path is its field's name with hyphens. */
+/** Builds a setting backed by a single field. Its path is the field name with hyphens. */
 function plain(field: string, reset: number | boolean | []): Setting {
   return { fields: [field], missing: field, show: (role) => shown(role, field), reset: { [field]: reset } }
 }
@@ -174,7 +174,7 @@ const SETTINGS: Readonly<Record<string, Setting>> = {
   'token-num-uses': plain('token_num_uses', 0),
   'token-ttl': plain('token_ttl', 0),
   'token-max-ttl': plain('token_max_ttl', 0),
-  // Refused by `changeRole` once the role exists.
+  // `changeRole` rejects changes to this setting once the role exists.
   'local-secret-ids': plain('local_secret_ids', false),
   policies: {
     fields: ['token_policies', 'policies'],

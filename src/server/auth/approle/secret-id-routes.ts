@@ -1,4 +1,4 @@
-/** `role/:name/secret-id` and its kin: making, looking up and destroying secret-ids. */
+/** Routes for `role/:name/secret-id` and related paths, which create, look up and destroy secret IDs. */
 import { stringField } from '../../logical/fields.ts'
 import {
   type Field,
@@ -23,7 +23,7 @@ export interface SecretIdRoutesOptions extends RoleRoutesOptions {
 
 const MAX_SECRET_ID = 4096
 
-/** A deletion has no body. */
+/** Also accepted in the query string, because a DELETE request has no body. */
 const SECRET_ID: Field = { type: 'string', in: 'both', about: 'The secret ID.' }
 const ACCESSOR: Field = { type: 'string', in: 'both', about: 'The accessor that was returned with the secret ID.' }
 
@@ -46,7 +46,7 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
     }
   }
 
-  /** `undefined` when the role has no such secret-id. */
+  /** Looks up the secret ID in the request. Returns `undefined` if the role has no such secret ID. */
   function findByText(request: LogicalRequest, parameters: PathParameters): FoundSecretId | undefined {
     const text = required(request, 'secret_id')
     return secretIds.find(findRole(parameters, internalError), text)
@@ -71,7 +71,7 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
     const accessor = required(request, 'secret_id_accessor')
     const role = findRole(parameters, internalError)
     const found = secretIds.byAccessor(accessor)
-    // Error texts go to the audit log in clear: this one must not hold the accessor.
+    // Error messages are written to the audit log in plaintext, so this message must not include the accessor.
     if (found === undefined) throw internalError('failed to find accessor entry for secret_id_accessor')
     if (!secretIds.isOf(role, found)) throw new LogicalError('permission-denied', 'invalid secret id accessor', 'bare')
     await secretIds.destroy(found)
@@ -141,7 +141,7 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
   ]
 }
 
-/** As a login trims it. */
+/** Reads a required field and trims it the same way that login does. */
 function required({ data }: LogicalRequest, field: 'secret_id' | 'secret_id_accessor'): string {
   const text = (stringField(data, field) ?? '').trim()
   if (text === '') throw invalidRequest(`missing ${field}`)

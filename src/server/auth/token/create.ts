@@ -1,9 +1,9 @@
 /**
- * What a caller may have made: `auth/token/create`, `create-orphan` and `create/:role`.
+ * Validates token creation requests: `auth/token/create`, `create-orphan` and `create/:role`.
  *
- * Pure: the request and the caller's token in, the token to be made out. The checks run in Vault's order and the first
- * that fails answers. A child is never more than its parent unless the caller holds sudo on the path, or a role that
- * the caller may use says so (S39).
+ * Pure: takes the request and the caller's token, and returns the token to create. Checks run in Vault's order, and the
+ * first failure is returned. A child token never has more privileges than its parent, unless the caller has sudo on the
+ * path or uses a token role that allows it (S39).
  */
 import { type Fields, invalidRequest, type JsonObject, type TokenEntry } from '../../logical/index.ts'
 import {
@@ -30,13 +30,13 @@ import type { RoleTokenType, TokenRole } from './role.ts'
 export interface CreationRequest {
   readonly data: JsonObject
   readonly caller: TokenEntry
-  /** Root, or a rule with `sudo` on this path. */
+  /** True if the caller is root or has the `sudo` capability on this path. */
   readonly sudo: boolean
-  /** The whole path: `auth/token/create`. */
+  /** The full request path, for example `auth/token/create`. */
   readonly path: string
-  /** The path itself asks for an orphan. */
+  /** True if the request path is `create-orphan`. */
   readonly orphan: boolean
-  /** Of the path `create/:role`. Default: none. */
+  /** The role name from `create/:role`, if any. */
   readonly roleName?: string
 }
 
@@ -49,12 +49,12 @@ export interface CreationSurroundings {
 
 export interface PlannedCreation {
   readonly token: NewToken
-  /** The name, in lower case, whose entity the token is to carry; `undefined` leaves the token's own. */
+  /** The lowercase alias whose entity the token should get. If `undefined`, `token.entityId` is used. */
   readonly entityAlias: string | undefined
   readonly warnings: readonly string[]
 }
 
-/** What `planCreation` reads. */
+/** The request fields that `planCreation` accepts. */
 export const CREATION_FIELDS: Fields = {
   id: { type: 'string', about: 'A custom token ID. Requires sudo.' },
   type: { type: 'string', about: 'The token type: `service` or `batch`.' },
@@ -78,7 +78,10 @@ export const CREATION_FIELDS: Fields = {
   entity_alias: { type: 'string', about: 'The entity alias to associate with the token. Must be allowed by the role.' },
 }
 
-/** @throws {LogicalError} 400 for everything the caller may not have, or has not put right */
+/**
+ * Validates a creation request and returns the token to create.
+ * @throws {LogicalError} 400 if the request is invalid or asks for more than the caller is allowed
+ */
 export function planCreation(request: CreationRequest, context: CreationSurroundings): PlannedCreation {
   const { data, caller, sudo } = request
   if (caller.type === 'batch') throw invalidRequest('batch tokens cannot create more tokens')
@@ -108,7 +111,7 @@ export function planCreation(request: CreationRequest, context: CreationSurround
     path: role === undefined || role.pathSuffix === '' ? request.path : `${request.path}/${role.pathSuffix}`,
     meta: stringMapField(data, 'meta') ?? null,
     displayName: displayName(stringField(data, 'display_name') ?? ''),
-    // Uses are counted in the store, where a batch token has no place.
+    // Batch tokens are not stored, so their uses cannot be counted.
     numUses: type === 'batch' ? 0 : lesserLimit(wantedUses, role?.numUses ?? 0),
     ttl: lease.seconds,
     explicitMaxTtl,
@@ -137,7 +140,7 @@ function findRole({ roleName }: CreationRequest, { roleNamed }: CreationSurround
   return role
 }
 
-/** What the caller's wish becomes under each type of role. */
+/** Maps the requested token type to the effective type, for each role token type. */
 const TYPE_UNDER: Readonly<Record<RoleTokenType, (wanted: string) => string>> = {
   service: () => 'service',
   batch: () => 'batch',
@@ -150,7 +153,8 @@ function readType(data: JsonObject, role: TokenRole | undefined): 'service' | 'b
   const type = role === undefined ? wanted : TYPE_UNDER[role.type](wanted)
   if (type === '' || type === 'service') return 'service'
   if (type !== 'batch') throw invalidRequest("invalid 'token_type' value")
-  // Not `renewable`: Vault's own CLI sends it along with every token. A batch token never is.
+  // `renewable` is not rejected, because the Vault CLI sends it for every token. Batch tokens are never renewable
+  // anyway.
   const refused: readonly (readonly [string, boolean])[] = [
     ['explicit_max_ttl', (signedDurationField(data, 'explicit_max_ttl') ?? 0) !== 0],
     ['num_uses', (intField(data, 'num_uses') ?? 0) !== 0],
@@ -185,7 +189,7 @@ function decidePolicies(data: JsonObject, request: CreationRequest, terms: Polic
     role !== undefined && restrictsPolicies(role)
       ? policiesThroughRole(role, { wanted, ofParent: caller.policies, noDefaultPolicy })
       : policiesOfChild(wanted, request, terms)
-  // From here on nothing is added: these checks look at what the token will hold.
+  // No policies are added after this point, so these checks cover everything that the token will have.
   refuseUnassignable(policies)
   if (isRoot(policies) && !isRoot(caller.policies)) {
     throw invalidRequest('root tokens may not be created without parent token being root')
@@ -202,7 +206,7 @@ function policiesOfChild(
   if (!sudo && wanted.some((name) => !caller.policies.includes(name))) {
     throw invalidRequest('child policies must be subset of parent')
   }
-  // `default` is a policy like any other: who does not hold it cannot give it to a child.
+  // `default` is treated like any other policy: a caller without it cannot grant it to a child token.
   const mayHaveDefault = sudo || caller.policies.includes(DEFAULT)
   const leavesOut = noDefaultPolicy || role?.noDefaultPolicy === true
   return leavesOut || !mayHaveDefault ? wanted : withDefault(wanted)
@@ -231,7 +235,10 @@ function readDurations(data: JsonObject, sudo: boolean): Durations {
   return { ttl, explicitMaxTtl, period }
 }
 
-/** What role and caller both limit is limited by the lesser. Nothing of it holds for batch tokens. */
+/**
+ * Applies the role's limits. If both the role and the caller set a limit, the lower one wins. Does not apply to batch
+ * tokens.
+ */
 function limitByRole(
   wanted: Durations,
   type: 'service' | 'batch',
@@ -255,7 +262,7 @@ function limitByRole(
   }
 }
 
-/** Of two limits the one that counts; 0 is none. */
+/** Returns the lower of two limits, where 0 means unlimited. */
 function lesserLimit(a: number, b: number): number {
   return a === 0 || b === 0 ? a + b : Math.min(a, b)
 }

@@ -1,8 +1,8 @@
 /**
- * The auth method `token`: making, looking up, renewing and revoking tokens.
+ * The `token` auth method: creates, looks up, renews and revokes tokens.
  *
- * It holds no token: `server/token` does. Which tokens may be made is `create.ts`; the roles by which some callers may
- * have more are `role.ts`.
+ * Tokens are stored by `server/token`, not here. `create.ts` decides which tokens a caller may create, and `role.ts`
+ * defines the token roles that allow some callers more.
  */
 import {
   type Backend,
@@ -28,15 +28,15 @@ import { tidyHandler } from '../tidy.ts'
 
 export interface TokenBackendOptions {
   readonly tokens: TokenStore
-  /** A view of its own, for the roles. */
+  /** A dedicated storage view for token roles. */
   readonly storage: Storage
-  /** To warn of policies that do not exist. */
+  /** Used to warn about policies that do not exist. */
   readonly policies: { get(name: string): unknown }
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
-  /** Effective values of the mount, in seconds. */
+  /** Returns the mount's effective lease TTLs, in seconds. */
   readonly leaseTtl: () => LeaseTtl
-  /** The id of the entity of a name at this mount, made now if the name is new. */
+  /** Returns the entity ID for an alias on this mount, and creates the entity if the alias is new. */
   readonly entityOf: (alias: string) => string | Promise<string>
 }
 

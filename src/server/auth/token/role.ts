@@ -1,30 +1,30 @@
 /**
- * A token role: what it is, how it is stored, how requests change it and how it is shown. Pure.
+ * Token roles: the type, storage format, updates from requests, and API representation. Pure.
  *
  *     role/<name>   { "version": 1, "name", "allowedPolicies", "disallowedPolicies", "allowedPoliciesGlob",
  *                     "disallowedPoliciesGlob", "allowedEntityAliases", "orphan", "renewable", "pathSuffix", "period",
  *                     "explicitMaxTtl", "boundCidrs", "noDefaultPolicy", "numUses", "type",
  *                     "deprecated": { "period", "explicitMaxTtl", "boundCidrs" } }
  *
- * Policies and globs are kept trimmed and in lower case, as tokens carry them (S3). What a role lets a caller have is
- * `role-policies.ts`.
+ * Policies and globs are stored trimmed and lowercased, as they are on tokens (S3). See `role-policies.ts` for the
+ * policies that a role allows.
  */
 import { parseCidrs } from '../../logical/cidr.ts'
 import { boolField, durationField, intField, isGiven, stringField, stringListField } from '../../logical/fields.ts'
 import { type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
 import { type LeaseTtl, sanitizePolicies } from '../../token/index.ts'
 
-/** `default-…`: what the caller gets who asks for no type. */
+/** The `default-…` types apply only if the caller does not request a token type. */
 export type RoleTokenType = 'service' | 'batch' | 'default-service' | 'default-batch'
 
-/** Durations in seconds; 0: the role says nothing. */
+/** A token role. Durations are in seconds, and 0 means not set. */
 export interface TokenRole {
   readonly name: string
   readonly allowedPolicies: readonly string[]
   readonly disallowedPolicies: readonly string[]
   readonly allowedPoliciesGlob: readonly string[]
   readonly disallowedPoliciesGlob: readonly string[]
-  /** Globs, in lower case. */
+  /** Lowercase glob patterns. */
   readonly allowedEntityAliases: readonly string[]
   readonly orphan: boolean
   readonly renewable: boolean
@@ -33,17 +33,17 @@ export interface TokenRole {
   readonly explicitMaxTtl: number
   readonly boundCidrs: readonly string[]
   readonly noDefaultPolicy: boolean
-  /** 0: no limit. */
+  /** 0 means unlimited. */
   readonly numUses: number
   readonly type: RoleTokenType
-  /** Whether the setting was made under its old name, which then shows it too. */
+  /** Records which settings were set by their deprecated names. Reads then return those names too. */
   readonly deprecated: { readonly period: boolean; readonly explicitMaxTtl: boolean; readonly boundCidrs: boolean }
 }
 
 const VERSION = 1
 const TYPES: readonly RoleTokenType[] = ['service', 'batch', 'default-service', 'default-batch']
 
-/** What `changeTokenRole` reads. */
+/** The request fields that `changeTokenRole` accepts. */
 export const TOKEN_ROLE_FIELDS: Fields = {
   allowed_policies: {
     type: 'list',
@@ -108,8 +108,8 @@ export interface ChangedTokenRole {
 }
 
 /**
- * Absent fields keep their value. `mount` holds the effective lease TTLs.
- * @throws {LogicalError} 400 for each setting or combination that cannot be
+ * Applies a request to a role. Omitted fields keep their current values. `mount` has the effective lease TTLs.
+ * @throws {LogicalError} 400 for an invalid setting or combination of settings
  */
 export function changeTokenRole(data: JsonObject, current: TokenRole, mount: LeaseTtl): ChangedTokenRole {
   const period = renamed(data, 'period')
@@ -149,7 +149,7 @@ export function changeTokenRole(data: JsonObject, current: TokenRole, mount: Lea
   return { role, warnings }
 }
 
-/** As a read of the role shows it: what is not set is left out where Vault leaves it out. */
+/** Returns the role's API representation. Unset fields are omitted wherever Vault omits them. */
 export function showTokenRole(role: TokenRole): JsonObject {
   const { deprecated, boundCidrs, allowedEntityAliases } = role
   const bound = boundCidrs.length > 0
@@ -179,7 +179,7 @@ export function encodeTokenRole(role: TokenRole): Buffer {
   return Buffer.from(JSON.stringify({ version: VERSION, ...role }))
 }
 
-/** @throws {TokenRoleRecordError} for another format than this version's */
+/** @throws {TokenRoleRecordError} if the record has an unsupported format version */
 export function decodeTokenRole(bytes: Uint8Array): TokenRole {
   const { version, ...role } = JSON.parse(Buffer.from(bytes).toString('utf8')) as TokenRole & { version: number }
   if (version !== VERSION)
@@ -187,20 +187,20 @@ export function decodeTokenRole(bytes: Uint8Array): TokenRole {
   return role
 }
 
-/** What lies in the store cannot be read as a token role. Nothing is guessed: the request fails. */
+/** A stored token role cannot be decoded. The request fails instead of guessing. */
 export class TokenRoleRecordError extends Error {
   readonly code = 'token-role-record'
 }
 
 interface Renamed {
-  /** The field that counts. */
+  /** The request field to read the value from. */
   readonly field: string
-  /** Whether the old name set it; `undefined` when neither did. */
+  /** True if the deprecated name was used, false if the new name was, and `undefined` if neither was. */
   readonly deprecated: boolean | undefined
   readonly warnings: readonly string[]
 }
 
-/** A setting that is now called `token_<old>`; the new name wins. */
+/** Resolves a setting that was renamed from `<old>` to `token_<old>`. The new name takes precedence. */
 function renamed(data: JsonObject, old: string): Renamed {
   const field = `token_${old}`
   if (!isGiven(data, old)) return { field, deprecated: isGiven(data, field) ? false : undefined, warnings: [] }

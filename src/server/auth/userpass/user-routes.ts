@@ -1,4 +1,4 @@
-/** `users`, `users/:name` and its password and policies. */
+/** Routes for `users`, `users/:name`, and a user's password and policies. */
 import { isGiven, stringField } from '../../logical/fields.ts'
 import {
   internalError,
@@ -22,7 +22,9 @@ export interface UserRoutesOptions {
   readonly cost: PasswordCost
 }
 
-/** What bcrypt, and so Vault, takes. More is refused, so that a password here is one there. */
+/**
+ * The limit of bcrypt, and therefore of Vault. Enforcing it here ensures that every password is also valid in Vault.
+ */
 const MAX_PASSWORD_BYTES = 72
 
 export const USERNAME: Field = {
@@ -35,7 +37,7 @@ const PASSWORD_HASH: Field = { type: 'string', about: 'Not supported by this ser
 
 const USER_PATH = new RegExp(`^users/(${NAME})$`)
 
-/** For the existence check: `undefined` for a path that is not a user's. */
+/** Checks whether the user at `path` exists. Returns `undefined` if `path` is not a user path. */
 export function userExists(users: UserStore, path: string): boolean | undefined {
   const name = USER_PATH.exec(path)?.[1]
   return name === undefined ? undefined : users.get(name.toLowerCase()) !== undefined
@@ -52,7 +54,7 @@ export function userRoutes({ users, random, cost }: UserRoutesOptions): Route[] 
     const creating = operation === 'create'
     const text = passwordOf(data)
     if (creating && text === undefined) throw missingPassword()
-    // Hashed before the user's turn: it takes long.
+    // Hashing is slow, so do it before taking the user's lock.
     const password = text === undefined ? undefined : await hashPassword(text, cost, random)
     let warnings: readonly string[] = []
     await users.change(name, (current) => {
@@ -120,7 +122,10 @@ export function userRoutes({ users, random, cost }: UserRoutesOptions): Route[] 
   ]
 }
 
-/** The policy has allowed a creation or an update; what another request did meanwhile must not turn it into the other. */
+/**
+ * Returns the user record that a write starts from. The ACL check allowed either a create or an update, so this fails
+ * if a concurrent request has turned one into the other.
+ */
 function baseOf(
   name: string,
   current: User | undefined,
@@ -143,7 +148,7 @@ function passwordOf(data: JsonObject): string | undefined {
   return text
 }
 
-/** Left out silently, it would leave a user whose password is not the one that was meant. */
+/** Rejects `password_hash`. Ignoring it silently would leave the user with a different password than intended. */
 function refuseHash(data: JsonObject): void {
   if (isGiven(data, 'password_hash'))
     throw invalidRequest('password_hash is not supported by this server: use password instead')

@@ -1,4 +1,4 @@
-/** The settings that a mount and a key have alike, as requests give them. Only what is given is returned. */
+/** Parses the settings that mounts and keys have in common. Only the fields present in the request are returned. */
 import { boolField, intField, signedDurationField } from '../../logical/fields.ts'
 import { type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
 import type { MountConfig } from './versions.ts'
@@ -17,7 +17,7 @@ export const SETTING_FIELDS: Fields = {
 }
 
 const MAX_UINT32 = 4_294_967_295
-/** Vault holds durations as 64-bit nanoseconds. */
+/** Vault stores durations as 64-bit nanoseconds. */
 const MAX_SECONDS = 9_223_372_036
 
 /** @throws {LogicalError} */
@@ -38,7 +38,7 @@ export function settingsParameter(data: JsonObject): Partial<MountConfig> {
   }
 }
 
-/** What a merge patch takes away with null goes back to its default. */
+/** Returns the default value for each setting that a merge patch sets to null. */
 export function clearedSettings(data: JsonObject): Partial<MountConfig> {
   return {
     ...(data['max_versions'] === null ? { maxVersions: 0 } : {}),

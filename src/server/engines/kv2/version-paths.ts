@@ -1,4 +1,7 @@
-/** `delete/`, `undelete/` and `destroy/`: single versions of a key. What is not there is passed over. */
+/**
+ * The `delete/`, `undelete/` and `destroy/` endpoints, which act on specific versions. Missing keys and versions are
+ * ignored.
+ */
 import { type Description, invalidRequest } from '../../logical/index.ts'
 import { attributed } from './attribution.ts'
 import { type ChangeVersions, type Engine, KEY_PATH, type Operations } from './operations.ts'

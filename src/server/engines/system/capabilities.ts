@@ -1,4 +1,4 @@
-/** `sys/capabilities`, `-self` and `-accessor`. */
+/** Routes for `sys/capabilities`, `sys/capabilities-self` and `sys/capabilities-accessor`. */
 import {
   type Field,
   type Fields,

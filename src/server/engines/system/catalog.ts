@@ -1,4 +1,4 @@
-/** `sys/plugins/catalog`: the engines and auth methods that this server has of its own. Nothing can be added. */
+/** `sys/plugins/catalog`: the built-in secrets engines and auth methods. Plugins cannot be added. */
 import { type Field, invalidRequest, type JsonObject, type LogicalResponse, type Route } from '../../logical/index.ts'
 
 type PluginType = 'auth' | 'database' | 'secret'

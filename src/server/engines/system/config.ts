@@ -1,6 +1,6 @@
 /**
- * `sys/config/cors` and `sys/config/auditing/request-headers`: which web pages may ask this server, and which request
- * headers stand in the audit log. Both are empty at first, and need sudo.
+ * `sys/config/cors` and `sys/config/auditing/request-headers`: which browser origins may call this server, and which
+ * request headers are written to the audit log. Both are empty by default and require sudo.
  */
 import {
   invalidRequest,
@@ -11,15 +11,15 @@ import {
 } from '../../logical/index.ts'
 import { boolField, stringListField } from '../../logical/fields.ts'
 
-/** Whose pages may ask. `undefined`: nobody's. */
+/** The CORS settings. Without them, no cross-origin requests are allowed. */
 export interface CorsConfig {
   /** `['*']`, or origins as browsers send them: `https://example.com`. */
   readonly allowedOrigins: readonly string[]
-  /** Beside `CORS_HEADERS`. */
+  /** Headers allowed in addition to `CORS_HEADERS`. */
   readonly allowedHeaders: readonly string[]
 }
 
-/** By header name in lower case: whether its value is hashed. */
+/** Maps each lowercase header name to whether its value is hashed in the audit log. */
 export type AuditedHeaders = Readonly<Record<string, { readonly hmac: boolean }>>
 
 interface Settable<T> {
@@ -32,7 +32,7 @@ export interface ConfigPort {
   readonly auditedHeaders: Settable<AuditedHeaders>
 }
 
-/** Those of Vault, which its clients in browsers send. */
+/** Vault's default CORS headers, which browser-based Vault clients send. */
 export const CORS_HEADERS: readonly string[] = [
   'Content-Type',
   'X-Requested-With',
@@ -45,7 +45,7 @@ export const CORS_HEADERS: readonly string[] = [
   'Authorization',
   'X-Vault-Token',
 ]
-/** They hold tokens. */
+/** Headers that can contain tokens, and so are never written to the audit log. */
 const NEVER_LOGGED = new Set(['authorization', 'cookie', 'proxy-authorization', 'x-vault-token'])
 const HEADER_NAME = /^[!#$%&'*+.^_`|~\w-]+$/
 

@@ -1,23 +1,22 @@
 /**
- * What the server tells of itself and its machine: `version-history`, `host-info`, `in-flight-req`,
- * `config/state/sanitized`, `internal/counters`, `replication/status`, `experiments`. Reads alone; no secret is among
- * it.
+ * Read-only endpoints with information about the server and its host: `version-history`, `host-info`, `in-flight-req`,
+ * `config/state/sanitized`, `internal/counters`, `replication/status` and `experiments`. None of them returns secrets.
  */
 import { type JsonObject, LogicalError, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { formatInstant } from '../../logical/duration.ts'
 import type { DurationSummary } from '../../logical/durations.ts'
 
 export interface FactsPort {
-  /** Those that served this store, the oldest first. Unix milliseconds. */
+  /** Returns the server versions that have run on this store, oldest first. `installed` is in Unix milliseconds. */
   versions(): readonly { readonly version: string; readonly installed: number }[]
-  /** What the server was started with: no secret, no path of a key. */
+  /** Returns the startup configuration, without secrets or key file paths. */
   config(): JsonObject
   underWay(): readonly RequestUnderWay[]
-  /** Since the process started. */
+  /** Returns the response counts since the process started. */
   answers(): readonly AnswerCount[]
-  /** That gave a token. */
+  /** Returns the number of logins that issued a token. */
   logins(): number
-  /** Of requests, of those on paths that ask for no token, and of audit entries. */
+  /** Returns duration summaries for authenticated requests, unauthenticated requests (`logins`) and audit writes. */
   times(): {
     readonly requests: DurationSummary
     readonly logins: DurationSummary
@@ -25,28 +24,28 @@ export interface FactsPort {
   }
   audit(): readonly { readonly path: string; readonly stored: number; readonly refused: number }[]
   mounts(): { readonly logical: number; readonly auth: number }
-  /** Of the process, in bytes. */
+  /** Returns the process's memory use, in bytes. */
   memory(): { readonly rss: number; readonly heapUsed: number }
   entities(): number
-  /** Service tokens, and those of them that have an end. */
+  /** Counts the service tokens, and how many of them have an expiry. */
   tokens(): TokenCount
-  /** As it was not long ago. */
+  /** Returns a recently cached result of `tokens`. */
   tokensLately(): TokenCount
   host(): JsonObject
 }
 
 export interface RequestUnderWay {
   readonly id: string
-  /** Unix milliseconds. */
+  /** The request's start time, in Unix milliseconds. */
   readonly start: number
   readonly address: string
   readonly port: number
-  /** As in a URL: `/v1/sys/mounts`. */
+  /** The URL path, for example `/v1/sys/mounts`. */
   readonly path: string
   readonly method: string
 }
 
-/** `status` is its class: `2xx`. */
+/** The number of responses for one operation and status class. `status` is the class, for example `2xx`. */
 export interface AnswerCount {
   readonly operation: string
   readonly status: string

@@ -1,4 +1,4 @@
-/** `sys/generate-root`. Raw JSON, as Vault answers it; unlike Vault's, it needs a token with sudo (S16). */
+/** `sys/generate-root`. Returns raw JSON as Vault does. Unlike in Vault, it requires a token with sudo (S16). */
 import { type JsonObject, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
 import type { RootGenerationStatus } from '../../seal/index.ts'
@@ -22,7 +22,7 @@ export function generateRootRoutes(generation: RootGenerationPort): Route[] {
         update: async ({ data }) => {
           const wanted = stringField(data, 'otp') ?? ''
           const pgpKey = stringField(data, 'pgp_key') ?? ''
-          // Who gives both gets the password's way, as in Vault.
+          // If both are given, the one-time password takes precedence, as in Vault.
           if (pgpKey !== '' && wanted === '') return answer(await generation.startFor(pgpKey))
           const { otp, ...view } = generation.start(wanted === '' ? undefined : wanted)
           return answer(view, { otp })

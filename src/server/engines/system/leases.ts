@@ -1,6 +1,6 @@
 /**
- * `sys/leases` and its older spellings (`sys/renew`, `sys/revoke`, ...): one table, so that both have the same checks
- * (S17). What a lease is here is `token/leases.ts`.
+ * `sys/leases` and its legacy aliases (`sys/renew`, `sys/revoke`, ...). They share one route table, so that both get
+ * the same checks (S17). Leases are implemented in `token/leases.ts`.
  */
 import {
   type Field,
@@ -16,7 +16,7 @@ import { formatInstant } from '../../logical/duration.ts'
 import { stringField } from '../../logical/fields.ts'
 import type { LeasePort, SystemHost } from './host.ts'
 
-/** Whoever may end or see what others have. */
+/** Lease paths that require sudo, because they list or revoke other clients' leases. */
 export const LEASE_SUDO: RegExp =
   /^(?:leases(?:\/count)?|leases\/lookup\/.*|(?:leases\/)?revoke-(?:prefix|force)(?:\/.*)?)$/
 
@@ -75,7 +75,8 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
       },
     },
     {
-      // Force means: forget the lease even if the backend cannot end it. Here it always can.
+      // In Vault, `revoke-force` drops a lease even if its backend fails to revoke it. That cannot happen here, so both
+      // paths behave the same.
       pattern: /(?:leases\/)?revoke-(?:prefix|force)\/(?<prefix>.+?)\/?/,
       about: 'Revokes all leases under a path.',
       fields: { prefix: PREFIX },
@@ -100,7 +101,7 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
   ]
 }
 
-/** The path names the lease before the body does. */
+/** Returns the request's lease ID. An ID in the URL takes precedence over one in the body. */
 function leaseId({ data }: LogicalRequest, { url_lease_id: id }: PathParameters): string {
   const leaseId = id ?? stringField(data, 'lease_id') ?? ''
   if (leaseId === '') throw invalidRequest('lease_id must be specified')
@@ -126,14 +127,14 @@ function leaseData(id: string, entry: TokenEntry, now: number): JsonObject {
   }
 }
 
-/** Every lease here is a token's, and those are renewed at `auth/token`. */
+/** Always fails: every lease on this server belongs to a token, and tokens are renewed through `auth/token`. */
 function renew(leases: LeasePort, id: string): never {
   throw invalidRequest(
     leases.find(id) === undefined ? 'lease not found' : 'tokens cannot be renewed through this endpoint',
   )
 }
 
-/** Leases that could not be ended. To end a token takes only the store, so there are none. */
+/** Reports irrevocable leases. There are never any, because revoking a token involves only the local store. */
 function irrevocable({ data }: LogicalRequest, none: JsonObject): LogicalResponse {
   if (stringField(data, 'type') !== 'irrevocable') return { kind: 'none' }
   return { kind: 'data', data: { lease_count: 0, ...none } }

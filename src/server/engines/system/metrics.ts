@@ -1,6 +1,6 @@
 /**
- * `sys/metrics`: counts in Vault's JSON, or in the text that Prometheus reads. Names are Vault's where it has one for
- * the same thing.
+ * `sys/metrics`: server metrics in Vault's JSON format or the Prometheus text format. Metrics that Vault also has use
+ * Vault's names.
  */
 import {
   invalidRequest,
@@ -15,7 +15,7 @@ import type { FactsPort, TokenCount } from './facts.ts'
 import { labelsText } from '../../../base/text/exposition.ts'
 
 interface Named {
-  /** With dots, as in Vault's JSON. */
+  /** The dot-separated name, as in Vault's JSON format. */
   readonly name: string
   readonly help: string
 }
@@ -27,7 +27,7 @@ export type Metric = Named &
         readonly value: number
         readonly labels: Readonly<Record<string, string>>
       }
-    /** In ms. */
+    /** A summary of durations, in milliseconds. */
     | { readonly kind: 'summary'; readonly summary: DurationSummary }
   )
 
@@ -113,7 +113,10 @@ function metricsOf(facts: FactsPort, { stored, expiring }: TokenCount): readonly
   ]
 }
 
-/** Vault's shape. Counters are totals since the process started; summaries are of what was lately. */
+/**
+ * Formats metrics in Vault's JSON format. Counters are totals since the process started, and summaries cover a recent
+ * window.
+ */
 export function inJson(metrics: readonly Metric[], now: number): JsonObject {
   const seconds = new Date(now).toISOString().slice(0, 19).replace('T', ' ')
   const of = (kind: Metric['kind'], show: (metric: Metric) => JsonObject): JsonObject[] =>
@@ -139,7 +142,7 @@ function shown(metric: Metric): JsonObject {
       return {
         Name: name,
         Count: count,
-        // Of the sum, a second; as Vault has it.
+        // The sum per second, as in Vault.
         Rate: (sum / over) * 1000,
         Sum: sum,
         Min: least,
@@ -152,7 +155,7 @@ function shown(metric: Metric): JsonObject {
   }
 }
 
-/** Metrics of one name stand together, as the format asks. */
+/** Formats metrics for Prometheus. Metrics with the same name must be adjacent, as the format requires. */
 export function inPrometheus(metrics: readonly Metric[]): string {
   const lines: string[] = []
   let before = ''

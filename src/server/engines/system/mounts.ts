@@ -1,4 +1,4 @@
-/** `sys/mounts`, `sys/auth` and their tuning. One table of routes serves both. */
+/** `sys/mounts`, `sys/auth` and their tune endpoints. Both use the same route definitions. */
 import {
   type Field,
   invalidRequest,
@@ -40,7 +40,7 @@ export function mountRoutes(host: SystemHost): Route[] {
     missing: (path) => `No auth engine at ${path}`,
   }
   return [
-    // Vault's older name for the tuning of an auth mount.
+    // Vault's legacy path for tuning an auth mount.
     tuneRoute(host, 'mounts/auth', auths),
     ...routesOf(host, secrets),
     ...routesOf(host, auths),
@@ -68,7 +68,7 @@ function tuneRoute(host: SystemHost, below: string, family: Family): Route {
           isUpgraded = now.type === 'kv' && changes.options?.['version'] !== now.options?.['version']
           return changes
         })
-        // The mount is back already; clients and people know this text.
+        // The upgrade has already finished, but return Vault's warning because clients and users expect it.
         return { kind: 'none', warnings: isUpgraded ? [UPGRADED] : [] }
       },
     },

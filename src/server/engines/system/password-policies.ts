@@ -1,4 +1,4 @@
-/** `sys/policies/password`: rules for passwords, kept as written, and passwords made by them. */
+/** `sys/policies/password`: stores password policies verbatim and generates passwords from them. */
 import { type Field, LogicalError, type LogicalResponse, NAME, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
 import { generatePassword, type PasswordPolicy, PasswordPolicyError, parsePasswordPolicy } from '../../policy/index.ts'

@@ -1,4 +1,4 @@
-/** `sys/quotas`: rate limits and their configuration. What counts requests is `server/quota`. */
+/** `sys/quotas`: manages rate limits and their configuration. Requests are counted in `server/quota`. */
 import {
   invalidRequest,
   type JsonObject,
@@ -99,7 +99,7 @@ function ruleOf(host: SystemHost, name: string, data: JsonObject): RateLimitRule
     name,
     ...placeOf(host, (stringField(data, 'path') ?? '').replace(/^\/+/, '')),
     rate,
-    // Vault: 0 is the default of a second.
+    // As in Vault, 0 means the default of one second.
     intervalSeconds: intervalSeconds === 0 ? 1 : intervalSeconds,
     blockIntervalSeconds: durationField(data, 'block_interval') ?? 0,
   }
@@ -112,7 +112,7 @@ function placeOf(host: SystemHost, path: string): Pick<RateLimitRule, 'mount' | 
   return { mount, suffix: path.slice(mount.length) }
 }
 
-/** These keys and no others: hvac compares the whole answer. */
+/** Builds the response for a rate limit. Do not add fields: hvac compares the whole response. */
 function shown(rule: RateLimitRule): JsonObject {
   return {
     type: 'rate-limit',

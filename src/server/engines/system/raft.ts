@@ -1,6 +1,6 @@
 /**
- * `sys/storage/raft`: snapshots of the store, and the one node there is. The store is not raft's, but this is where
- * clients look.
+ * `sys/storage/raft`: store snapshots and the single-node configuration. The store does not use Raft, but clients
+ * expect these features at this path.
  */
 import { invalidRequest, type LogicalRequest, type LogicalResponse, type Route } from '../../logical/index.ts'
 import type { NodeView, SnapshotsPort } from './host.ts'

@@ -1,6 +1,6 @@
 /**
- * `sys/rekey`. Raw JSON, as Vault answers it, but for the backup, which comes in an envelope; unlike Vault's, it needs
- * a token with sudo (S15).
+ * `sys/rekey`. Returns raw JSON as Vault does, except for the backup, which uses the response envelope. Unlike in
+ * Vault, it requires a token with sudo (S15).
  */
 import {
   type Fields,
@@ -15,7 +15,7 @@ import { boolField, intField, stringField, stringListField } from '../../logical
 import type { RekeyStatus, RekeyStep, VerificationStatus } from '../../seal/index.ts'
 import type { RekeyPort } from './host.ts'
 
-/** What `shareOf` reads. */
+/** The request fields that `shareOf` accepts. */
 export const SHARE_FIELDS: Fields = {
   key: { type: 'string', about: 'One unseal key.' },
   nonce: { type: 'string', about: 'The nonce that was returned when the operation started.' },
@@ -90,7 +90,7 @@ export function rekeyRoutes(rekey: RekeyPort): Route[] {
   ]
 }
 
-/** The fields of an `update`. @throws {LogicalError} 400 without a key */
+/** Reads the key share and nonce from an `update` request. @throws {LogicalError} 400 if the key is missing */
 export function shareOf({ data }: LogicalRequest): [share: string, nonce: string] {
   const share = stringField(data, 'key') ?? ''
   if (share === '') throw invalidRequest("'key' must be specified in request body as JSON")
@@ -146,7 +146,10 @@ function statusOf(view: RekeyStatus): JsonObject {
   }
 }
 
-/** The one place where shares become text: it is what the caller is to get. */
+/**
+ * Builds the response with the new key shares, then wipes them. This is the only place where shares are converted to
+ * strings.
+ */
 function newShares(step: Extract<RekeyStep, { kind: 'complete' }>): JsonObject {
   const { nonce, keys, verificationNonce, pgpFingerprints, backup } = step
   const data = {

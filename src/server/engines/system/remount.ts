@@ -1,8 +1,9 @@
 /**
- * `sys/remount`: a mount gets another path. The work is done before the answer, for clients look at the mounts right
- * after it, so its status is always `success`; Vault does it in the background and gives the id to ask with.
+ * `sys/remount`: moves a mount to a new path. Vault does this in the background and returns an ID to poll. This server
+ * finishes the move before it responds, because clients read the mounts right afterwards, so the status is always
+ * `success`.
  *
- * Statuses are kept in memory, as in Vault: they end with the session.
+ * As in Vault, migration statuses are kept only in memory, so they are lost when the server is sealed.
  */
 import { invalidRequest, type LogicalRequest, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
@@ -13,7 +14,7 @@ interface Migration {
   readonly to: string
 }
 
-/** Nobody asks for older ones. */
+/** Maximum number of migration statuses to keep. Clients only poll recent ones. */
 const MAX_KEPT = 1000
 const OWN = /^(?:sys|cubbyhole|identity|auth\/token)\/$/
 

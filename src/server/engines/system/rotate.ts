@@ -1,4 +1,4 @@
-/** `sys/rotate`, `sys/rotate/config` and `sys/key-status`, and their newer names below `sys/rotate/keyring`. */
+/** `sys/rotate`, `sys/rotate/config` and `sys/key-status`, and their newer aliases under `sys/rotate/keyring`. */
 import { invalidRequest, type LogicalRequest, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { formatInstant, goDuration } from '../../logical/duration.ts'
 import { boolField, durationField, intField } from '../../logical/fields.ts'
@@ -6,7 +6,7 @@ import type { KeysPort } from './host.ts'
 
 const MIN_OPERATIONS = 1_000_000
 const MAX_OPERATIONS = 3_865_470_566
-/** Seconds. */
+/** The minimum rotation interval, in seconds. */
 const SHORTEST_INTERVAL = 24 * 3600
 
 export function rotateRoutes(keys: KeysPort): Route[] {
@@ -50,7 +50,7 @@ function readConfig(keys: KeysPort): LogicalResponse {
   const { enabled, maxOperations, interval } = keys.rotation()
   return {
     kind: 'data',
-    // As Vault: a number where there is none, else Go's text.
+    // As in Vault, `interval` is the number 0 if unset, and otherwise a Go duration string.
     data: { enabled, max_operations: maxOperations, interval: interval === 0 ? 0 : goDuration(interval / 1000) },
   }
 }

@@ -1,4 +1,4 @@
-/** `sys/tools`: random bytes and digests for clients that have neither. */
+/** `sys/tools`: generates random bytes and hashes for clients that cannot do so themselves. */
 import {
   invalidRequest,
   type JsonObject,
@@ -13,7 +13,7 @@ import type { ToolsPort } from './host.ts'
 const DEFAULT_BYTES = 32
 const MAX_BYTES = 128 * 1024
 
-/** Vault's names and Node's. */
+/** Maps Vault's algorithm names to Node's. */
 const DIGESTS: ReadonlyMap<string, string> = new Map([
   ['sha2-224', 'sha224'],
   ['sha2-256', 'sha256'],
@@ -30,7 +30,7 @@ const BASE64 = /^(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/
 export function toolRoutes(tools: ToolsPort): Route[] {
   return [
     {
-      // A number alone is how many, any other word is from where.
+      // A numeric path segment is the byte count. Any other segment is the entropy source.
       pattern: /tools\/random(?:\/(?<source>[A-Za-z]\w*))?(?:\/(?<urlbytes>\d+))?/,
       about: 'Generates random bytes.',
       fields: {
@@ -69,7 +69,7 @@ export function toolRoutes(tools: ToolsPort): Route[] {
   ]
 }
 
-/** Every source is the platform's: there is no seal with one of its own. */
+/** Generates random bytes. Every source uses the platform's generator, because the seal has no entropy source. */
 function random(tools: ToolsPort, { data }: LogicalRequest, parameters: PathParameters): LogicalResponse {
   const bytes =
     (parameters['urlbytes'] === undefined ? intField(data, 'bytes') : Number(parameters['urlbytes'])) ?? DEFAULT_BYTES

@@ -1,4 +1,4 @@
-/** `sys/config/ui/headers`: headers for a user interface that this server does not have. None is kept. */
+/** `sys/config/ui/headers`: custom response headers for Vault's UI. This server has no UI, so none are stored. */
 import { invalidRequest, type Route } from '../../logical/index.ts'
 
 export const uiHeaderRoutes: readonly Route[] = [

@@ -1,6 +1,6 @@
 /**
- * `sys/internal/ui`: the mounts that one may see, which the Vault CLI asks for before every `kv` command, and what
- * one's policies add up to (S42).
+ * `sys/internal/ui`: the mounts that a client can see, which the Vault CLI queries before every `kv` command, and the
+ * client's combined policy rules (S42).
  */
 import {
   LogicalError,
@@ -41,7 +41,8 @@ export function uiRoutes(host: SystemHost): Route[] {
         read: ({ clientToken }, { path = '' }): LogicalResponse => {
           const token = host.tokenByText(clientToken)
           const mount = host.mountOf(path)
-          // One text for "no such mount" and "not yours": the question must not reveal which mounts exist.
+          // A missing mount and a forbidden mount get the same error, so that the response does not reveal which mounts
+          // exist.
           if (token === undefined || mount === undefined || !host.sees(token, mount.fullPath)) {
             throw new LogicalError(
               'permission-denied',
@@ -68,7 +69,7 @@ export function uiRoutes(host: SystemHost): Route[] {
       operations: {
         read: ({ clientToken }) => {
           if (host.tokenByText(clientToken) === undefined) throw permissionDenied()
-          // Of one namespace, the root, whose name is empty.
+          // The only namespace is the root, whose name is empty.
           return { kind: 'list', keys: [''] }
         },
       },

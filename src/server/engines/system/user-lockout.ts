@@ -1,4 +1,4 @@
-/** `sys/locked-users`, and `user_lockout_config` of auth mounts. */
+/** `sys/locked-users`, and the `user_lockout_config` setting of auth mounts. */
 import { boolField, durationField, intField, objectField, stringField } from '../../logical/fields.ts'
 import {
   invalidRequest,
@@ -25,7 +25,7 @@ export function lockedUserRoutes({ lockout }: Pick<SystemHost, 'lockout'>): Rout
       operations: { read: ({ data }) => lockedUsers(lockout.locked(), stringField(data, 'mount_accessor')) },
     },
     {
-      // The alias is what the auth method says it is: it may hold slashes.
+      // The auth method defines the alias format, so an alias may contain slashes.
       pattern: /locked-users\/(?<mount_accessor>[^/]+)\/unlock\/(?<alias_identifier>.+)/,
       about: 'Unlocks a locked-out user.',
       fields: {
@@ -59,8 +59,8 @@ function lockedUsers(locked: readonly LoginName[], only: string | undefined): Lo
 }
 
 /**
- * What a mount's tuning says of the lockout; absent fields keep their value.
- * @throws {LogicalError} 400 for a mount whose logins are not counted, and for values that cannot be
+ * Reads the lockout settings from a tune request. Omitted fields keep their current values.
+ * @throws {LogicalError} 400 if the auth method does not support lockout, or a value is invalid
  */
 export function readUserLockout(
   data: JsonObject,
@@ -82,7 +82,7 @@ export function readUserLockout(
   }
 }
 
-/** As tuning and the table of mounts show it; nothing where nothing was tuned. */
+/** Formats the lockout settings for the tune response and the mount table. Empty if they were never tuned. */
 export function showUserLockout({ config: { userLockout } }: MountView): JsonObject {
   if (userLockout === undefined) return {}
   return {
