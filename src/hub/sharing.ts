@@ -20,8 +20,11 @@ export function sharingOf(
   findings: Findings,
 ): Sharing {
   if (shared !== undefined && projects !== undefined) {
-    const hint = 'keep shared: true for all projects, or share_with for some'
-    findings.error({ path, on: 'key' }, { code: 'hub-share', text: 'this has both shared and share_with', hint })
+    const hint = 'use `shared: true` to share with all projects, or `share_with` to share with specific ones'
+    findings.error(
+      { path, on: 'key' },
+      { code: 'hub-share', text: 'shared and share_with cannot be used together', hint },
+    )
   }
   if (shared === true) return { sharedWith: 'all' }
   return projects === undefined ? {} : { sharedWith: projects }
@@ -45,18 +48,22 @@ export function readSharedVariable(raw: Json, path: DocPath, hasTeams: boolean, 
   const isForm = VALUE_KEYS.has(key) && more.length === 0
   const spot = { path, on: 'key' } as const
   if (!hasTeams) {
-    const text = 'this mapping is the value itself, because plenum.yaml has no key teams'
+    const text = "the sharing keys are stored as part of the variable's value, because plenum.yaml does not set `teams`"
     if (isForm)
-      findings.warning(spot, { code: 'hub-share', text, hint: 'write  teams: together , or { literal: … } around it' })
+      findings.warning(spot, {
+        code: 'hub-share',
+        text,
+        hint: 'set `teams: together`, or wrap the mapping in { literal: … }',
+      })
     return plain
   }
   const written = z.object(SHARING).safeParse({ shared, share_with })
   if (!isForm || !written.success) {
-    const text = 'a shared variable is { value: …, shared: true } or { value: …, share_with: [project] }'
+    const text = 'invalid shared variable: expected { value: …, shared: true } or { value: …, share_with: [project] }'
     findings.error(spot, {
       code: 'hub-share',
       text,
-      hint: 'write { literal: … } around it if the mapping is its value',
+      hint: "if the whole mapping is the variable's value, wrap it in { literal: … }",
     })
     return plain
   }

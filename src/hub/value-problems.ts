@@ -61,12 +61,12 @@ export function problemsOfResolved(
 export function misspeltType(type: string): string[] {
   const known = [...CONNECTION_TYPES, ...OTHER_CONNECTION_TYPES]
   const [near] = known.includes(type) ? [] : nearIds(type, known)
-  return near === undefined ? [] : [`Plenum does not know this type: did you mean ${near.id}?`]
+  return near === undefined ? [] : [`unrecognized connection type: did you mean ${near.id}?`]
 }
 
 export const FERNET_KEY_WARNINGS: readonly string[] = [
-  "this replaces Airflow's Fernet key: whatever a removed key still encrypts in Airflow's database becomes unreadable",
-  'to rotate it without losing data: set NEW,OLD (both keys), restart Airflow, run `airflow rotate-fernet-key`, then set NEW alone',
+  "this replaces Airflow's Fernet key: any data in Airflow's database that is still encrypted with a removed key becomes unreadable",
+  'to rotate the key without losing data, set it to NEW,OLD (both keys), restart Airflow, run `airflow rotate-fernet-key`, then set it to NEW',
 ]
 
 function formatProblems({ kind, id, isFernetKey }: Subject, data: Sensitive<JsonObject>): FormatProblem[] {

@@ -48,7 +48,11 @@ export function readValue(raw: Json, place: ValuePlace, folder: string): ValueRe
   const keys = Object.keys(raw)
   const kinds = REFERENCE_KINDS.filter((kind) => Object.hasOwn(raw, kind))
   if (kinds.length > 1)
-    return wrong([], `a reference has one kind, and here are ${kinds.join(' and ')}`, literalHint(place))
+    return wrong(
+      [],
+      `a reference must have exactly one source, but this one has ${kinds.join(' and ')}`,
+      literalHint(place),
+    )
   const [kind] = kinds
   const mayBeLiteral = place === 'json' || place === 'text'
   if (mayBeLiteral && keys.length === 1 && Object.hasOwn(raw, 'literal'))
@@ -58,9 +62,9 @@ export function readValue(raw: Json, place: ValuePlace, folder: string): ValueRe
   }
   if (kind === undefined) return unknownKind(keys, place)
   const beside = keys.find((key) => key !== kind && !(kind === 'file' && FILE_FORM.includes(key)))
-  if (beside !== undefined) return wrong([], `a reference with ${kind} can have no other key`)
+  if (beside !== undefined) return wrong([], `the ${kind} reference cannot have any other keys`)
   if (!ALLOWED[place].includes(kind)) {
-    return wrong([], `${kind} cannot be used here`, `use ${ALLOWED[place].join(' or ')}`)
+    return wrong([], `${kind} references are not allowed here`, `use ${ALLOWED[place].join(' or ')}`)
   }
   // This is the short form of a file with its encoding: no other reference may have several keys.
   if (keys.length > 1) return readFile(raw['file'] ?? null, raw, [], folder)
@@ -126,7 +130,7 @@ function readList(list: readonly Json[]): ValueReading {
   return wrong(
     below,
     'a reference cannot be inside a list',
-    'make the whole value a reference, or write { literal: … } for the list as it is',
+    'make the whole value a reference, or wrap the list in { literal: … } to store it as is',
   )
 }
 
@@ -135,32 +139,36 @@ type ValueReader = (raw: Json, folder: string, hint: string | undefined) => Valu
 const READERS: Readonly<Record<ReferenceKind, ValueReader>> = {
   env: (name, _, hint) => {
     if (typeof name === 'string' && ENV_NAME.test(name)) return found({ kind: 'env', name })
-    return wrong(['env'], 'env needs the name of an environment variable: letters, digits and _, no digit first', hint)
+    return wrong(
+      ['env'],
+      'env must be an environment variable name: letters, digits and _, not starting with a digit',
+      hint,
+    )
   },
   file: (raw, folder, hint) => {
     if (!isMapping(raw)) return readFile(raw, {}, [], folder, hint)
     const unknown = Object.keys(raw).find((key) => key !== 'path' && !FILE_FORM.includes(key))
     if (unknown === undefined) return readFile(raw['path'] ?? null, raw, ['file'], folder, hint)
     const known = ['path', ...FILE_FORM]
-    return wrong(['file'], 'file can only have path, encoding and newline', didYouMean(unknown, known) ?? hint)
+    return wrong(['file'], 'file only accepts the keys path, encoding and newline', didYouMean(unknown, known) ?? hint)
   },
   prompt: (question, _, hint) => {
     if (typeof question === 'string' && question !== '') return found({ kind: 'prompt', question })
-    return wrong(['prompt'], 'prompt needs the question that is asked', hint)
+    return wrong(['prompt'], 'prompt must be the question to ask', hint)
   },
   generate: (raw, _, hint) => {
     if (!isMapping(raw))
       return wrong(
         ['generate'],
-        'generate needs a mapping',
-        hint ?? 'write { generate: {} }, or give it length and alphabet',
+        'generate must be a mapping',
+        hint ?? 'write { generate: {} }, optionally with length and alphabet',
       )
     const { length = DEFAULT_LENGTH, alphabet = 'alphanumeric', ...rest } = raw
     const [unknown] = Object.keys(rest)
     if (unknown !== undefined)
       return wrong(
         ['generate'],
-        'generate can only have length and alphabet',
+        'generate only accepts the keys length and alphabet',
         didYouMean(unknown, ['length', 'alphabet']),
       )
     if (
@@ -171,31 +179,35 @@ const READERS: Readonly<Record<ReferenceKind, ValueReader>> = {
     ) {
       return wrong(
         ['generate', 'length'],
-        `length is a whole number from ${LENGTH_RANGE.least} to ${LENGTH_RANGE.most}`,
+        `length must be an integer from ${LENGTH_RANGE.least} to ${LENGTH_RANGE.most}`,
       )
     }
     const characters = typeof alphabet === 'string' ? alphabetOf(alphabet) : undefined
     if (characters !== undefined) return found({ kind: 'generate', length, alphabet: characters })
     return wrong(
       ['generate', 'alphabet'],
-      `alphabet is alphanumeric, hex, base64url, printable, or at least ${MIN_CHARACTERS} different visible ASCII characters`,
+      `alphabet must be alphanumeric, hex, base64url, printable, or a string of at least ${MIN_CHARACTERS} different visible ASCII characters`,
     )
   },
   vault: (raw, _, hint) => {
     if (!isMapping(raw))
       return wrong(
         ['vault'],
-        'vault needs a path and a field',
+        'a vault reference requires a path and a field',
         hint ?? 'write { vault: { path: team/other, field: password } }',
       )
     const { path, field, ...rest } = raw
     const [unknown] = Object.keys(rest)
     if (unknown !== undefined)
-      return wrong(['vault'], 'vault can only have path and field', didYouMean(unknown, ['path', 'field']))
+      return wrong(
+        ['vault'],
+        'a vault reference only accepts the keys path and field',
+        didYouMean(unknown, ['path', 'field']),
+      )
     if (typeof path !== 'string' || path === '')
-      return wrong(['vault', 'path'], 'path is needed: where the other entry lies below the mount')
+      return wrong(['vault', 'path'], 'path is required: the path of the source entry, relative to the mount')
     if (typeof field !== 'string' || field === '')
-      return wrong(['vault', 'field'], 'field is needed: which value of the other entry')
+      return wrong(['vault', 'field'], 'field is required: the field to copy from the source entry')
     return found({ kind: 'vault', path, field })
   },
 }
@@ -205,13 +217,13 @@ const FILE_FORM: readonly string[] = ['encoding', 'newline']
 /** `form` has `encoding` and `newline`. `below` is the path to `form` inside of the reference, for messages. */
 function readFile(path: Json, form: Mapping, below: DocPath, folder: string, hint?: string): ValueReading {
   const { encoding, newline } = form
-  if (typeof path !== 'string' || path === '') return wrong(['file'], 'file needs the path of a file', hint)
+  if (typeof path !== 'string' || path === '') return wrong(['file'], 'file must be a file path', hint)
   if (encoding !== undefined && !isOneOf(encoding, FILE_ENCODINGS)) {
-    const text = `encoding is ${FILE_ENCODINGS.join(', ')}, or left out for UTF-8`
-    return wrong([...below, 'encoding'], text, 'save the file as UTF-8 when it is of another one')
+    const text = `encoding must be one of ${FILE_ENCODINGS.join(', ')}, or omitted for UTF-8`
+    return wrong([...below, 'encoding'], text, 'if the file uses another encoding, convert it to UTF-8')
   }
   if (newline !== undefined && !isOneOf(newline, LAST_NEWLINES)) {
-    return wrong([...below, 'newline'], `newline is ${LAST_NEWLINES.join(' or ')}`)
+    return wrong([...below, 'newline'], `newline must be ${LAST_NEWLINES.join(' or ')}`)
   }
   return found({ kind: 'file', path: resolve(folder, path), encoding, newline })
 }
@@ -223,13 +235,13 @@ function isOneOf<Word extends string>(value: Json | undefined, words: readonly W
 function unknownKind(keys: readonly string[], place: ValuePlace): ValueReading {
   const kinds = ALLOWED[place].join(', ')
   const [key] = keys
-  if (key === undefined) return wrong([], `a reference is missing: one of ${kinds}`)
+  if (key === undefined) return wrong([], `empty reference: expected one of ${kinds}`)
   if (key === 'external') {
-    return wrong([key], 'external is for a whole connection, variable or secret, not for one field of it')
+    return wrong([key], 'external applies to a whole connection, variable or secret, not to a single field')
   }
-  if (key === 'literal') return wrong([key], 'literal is not possible here: write the value as it is')
+  if (key === 'literal') return wrong([key], 'literal is not allowed here: write the value directly')
   // The key is not named: in the place of a reference it may be the secret itself.
-  return wrong([], `this is not a kind of reference; there are ${kinds}`, didYouMean(key, ALLOWED[place]))
+  return wrong([], `unknown kind of reference: expected one of ${kinds}`, didYouMean(key, ALLOWED[place]))
 }
 
 /** Where any JSON may be written, a misspelled keyword is data. This finds one by the value that follows it. */
@@ -259,9 +271,7 @@ export function didYouMean(word: string, known: readonly string[]): string | und
 }
 
 function literalHint(place: ValuePlace): string | undefined {
-  return place === 'json'
-    ? 'is this the value itself, and not a reference? then write { literal: { … } } around it'
-    : undefined
+  return place === 'json' ? 'if this is a literal value and not a reference, wrap it in { literal: { … } }' : undefined
 }
 
 function found(reference: Reference): ValueReading {

@@ -47,7 +47,7 @@ export function renameKey(text: string, keys: Keys, name: string): string {
   return checked(splice(text, startOf(key), endOf(text, key), quotedLike(key, name) ?? quotedKey(name)), expected)
 }
 
-const ALIASED = 'an anchor, an alias or its layout ties this place to others'
+const ALIASED = 'the edit would affect other values because of a YAML anchor, an alias or the formatting'
 
 interface YamlPosition {
   readonly map: YAMLMap

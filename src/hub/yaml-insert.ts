@@ -51,13 +51,13 @@ class Inserter {
     this.#eol = lineEndOf(text)
     const { document, lines } = parseText(text)
     this.#lines = lines
-    if (document.errors.length > 0) throw new NotEditable('it is not YAML that can be read')
+    if (document.errors.length > 0) throw new NotEditable('the file is not valid YAML')
     this.#root = document.contents
   }
 
   insert(branch: Branch): string {
     if (this.#root === null) return this.#intoNothing(branch)
-    if (!isMap(this.#root)) throw new NotEditable('it is no mapping')
+    if (!isMap(this.#root)) throw new NotEditable('the top level of the file is not a mapping')
     this.#step = this.#stepOf(this.#root)
     this.#edit(this.#root, branch)
     // Splices are made from the end, so that earlier positions stay right. At one place they keep their order.
@@ -86,11 +86,11 @@ class Inserter {
 
   #below(map: YAMLMap, pair: Pair<Node, Node | null>, branch: Branch): void {
     const { key, value } = pair
-    if (isAlias(value)) throw new NotEditable(`${keyText(key) ?? 'a key'} is an alias`)
+    if (isAlias(value)) throw new NotEditable(`${keyText(key) ?? 'a key'} is a YAML alias`)
     const isEmpty = isNull(value) || (isMap(value) && value.items.length === 0 && this.#isPlainBraces(value))
     if (isEmpty && !isBraced(map)) this.#intoEmpty(map, pair, branch)
     else if (isMap(value)) this.#edit(value, branch)
-    else throw new NotEditable(`${keyText(key) ?? 'a key'} is no mapping`)
+    else throw new NotEditable(`${keyText(key) ?? 'a key'} is not a mapping`)
   }
 
   #intoBlock(map: YAMLMap, added: Branch): void {

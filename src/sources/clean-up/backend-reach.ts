@@ -32,10 +32,10 @@ export function reachOf({ from, text }: Pick<BackendArguments, 'from' | 'text'>)
 }
 
 /** Whether the backend asks one of these addresses, or Plenum's agent. `usual` is the value of VAULT_ADDR. */
-export function asksServer(reach: Reach, addresses: readonly string[], usual: string | undefined): boolean {
+export function asksServer(reach: Reach, addresses: readonly string[], defaultAddress: string | undefined): boolean {
   if (typeof reach === 'string') return reach === 'own'
   const bare = (address: unknown): string => String(address).replace(/\/+$/, '')
-  return reach['token'] === AGENT_TOKEN || addresses.map(bare).includes(bare(reach['url'] ?? usual))
+  return reach['token'] === AGENT_TOKEN || addresses.map(bare).includes(bare(reach['url'] ?? defaultAddress))
 }
 
 /** Whether the backend reads the hub's folders for this kind, and no others. */

@@ -30,9 +30,9 @@ export function editCompose(
   hasComments: boolean = true,
 ): TextRemovals {
   const found = composeItems(text)
-  if (found === undefined) return keepAll(targets, 'the file is no YAML')
+  if (found === undefined) return keepAll(targets, 'the file is not valid YAML')
   const lineOf = lineCounter(text)
-  const going = new Map<Item, Target>()
+  const toRemove = new Map<Item, Target>()
   const kept: Kept[] = []
   for (const target of targets) {
     const items = found.items.filter(({ name, start, end }) => {
@@ -41,21 +41,24 @@ export function editCompose(
     })
     const [odd] = items.filter(({ isAlone, flowStart }) => flowStart === undefined && !isAlone)
     if (items.length === 0)
-      kept.push({ name: target.name, text: 'it is not written there as an entry of a mapping or list' })
-    else if (odd !== undefined) kept.push({ name: target.name, text: 'it shares its line with something else' })
-    else for (const item of items.flatMap((one) => sameNamed(found, one))) going.set(item, target)
+      kept.push({ name: target.name, text: 'the variable is not written as a mapping entry or list item' })
+    else if (odd !== undefined) kept.push({ name: target.name, text: 'the variable shares a line with other content' })
+    else for (const item of items.flatMap((one) => sameNamed(found, one))) toRemove.set(item, target)
   }
-  kept.push(...keepAnchors(found, going))
-  const notes = takeAnchors(found, going, lineOf)
+  kept.push(...keepAnchors(found, toRemove))
+  const notes = takeAnchors(found, toRemove, lineOf)
   // When an entry is removed, blank lines after it may become part of a block scalar above it. A comment in its place
   // prevents that.
   const modes: readonly TextMode[] = hasComments ? [mode, 'comment'] : ['remove']
   for (const one of modes) {
-    const edits = editsOf(text, found, going, one)
-    if (edits === undefined || !isSafe(found, going, edited(text, edits))) continue
-    return { edits, kept, notes, values: valuesOf(going.keys()) }
+    const edits = editsOf(text, found, toRemove, one)
+    if (edits === undefined || !isSafe(found, toRemove, edited(text, edits))) continue
+    return { edits, kept, notes, values: valuesOf(toRemove.keys()) }
   }
-  const rest = [...going.values()].map(({ name }) => ({ name, text: 'without it the rest of the file would change' }))
+  const rest = [...toRemove.values()].map(({ name }) => ({
+    name,
+    text: 'removing the variable would change the meaning of the rest of the file',
+  }))
   return { edits: [], kept: [...kept, ...rest], notes: [], values: new Map() }
 }
 
@@ -72,18 +75,18 @@ function sameNamed({ items }: ComposeItems, { collection, name }: Item): Item[] 
 }
 
 /** Keeps each entry whose value a remaining entry uses through an alias. */
-function keepAnchors({ anchors, uses }: ComposeItems, going: Map<Item, Target>): Kept[] {
+function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target>): Kept[] {
   const kept: Kept[] = []
   for (let before = -1; before !== kept.length; ) {
     before = kept.length
-    for (const [item, { name }] of going) {
+    for (const [item, { name }] of toRemove) {
       const own = anchors.filter(({ host }) => host === item)
       const isTaken = uses.some(
-        ({ offset, anchor }) => anchor !== undefined && own.includes(anchor) && !isGoing(going, offset),
+        ({ offset, anchor }) => anchor !== undefined && own.includes(anchor) && !isGoing(toRemove, offset),
       )
       if (!isTaken) continue
-      going.delete(item)
-      kept.push({ name, text: 'an entry that stays uses its value through an alias' })
+      toRemove.delete(item)
+      kept.push({ name, text: 'a remaining entry uses the value through a YAML alias' })
     }
   }
   return kept
@@ -93,32 +96,36 @@ function keepAnchors({ anchors, uses }: ComposeItems, going: Map<Item, Target>):
  * Adds to `going` the anchored values of `x-…` blocks that nothing else uses. Returns a note for each anchored value
  * that stays.
  */
-function takeAnchors({ uses }: ComposeItems, going: Map<Item, Target>, lineOf: (at: number) => number): string[] {
+function takeAnchors({ uses }: ComposeItems, toRemove: Map<Item, Target>, lineOf: (at: number) => number): string[] {
   const notes: string[] = []
-  for (const [{ name, alias }, target] of going) {
+  for (const [{ name, alias }, target] of toRemove) {
     const anchor = alias?.anchor
-    if (anchor === undefined || (anchor.host !== undefined && going.has(anchor.host))) continue
-    const isLast = uses.every((use) => use.anchor !== anchor || isGoing(going, use.offset))
+    if (anchor === undefined || (anchor.host !== undefined && toRemove.has(anchor.host))) continue
+    const isLast = uses.every((use) => use.anchor !== anchor || isGoing(toRemove, use.offset))
     const { host } = anchor
-    if (isLast && host?.isExtension === true && (host.isAlone || host.flowStart !== undefined)) going.set(host, target)
-    else notes.push(`${onOneLine(name)}: its value stays in line ${lineOf(anchor.offset)}, as &${anchor.name}`)
+    if (isLast && host?.isExtension === true && (host.isAlone || host.flowStart !== undefined))
+      toRemove.set(host, target)
+    else
+      notes.push(
+        `the value of ${onOneLine(name)} remains on line ${lineOf(anchor.offset)}, under the YAML anchor &${anchor.name}`,
+      )
   }
   return notes
 }
 
-function isGoing(going: ReadonlyMap<Item, Target>, offset: number): boolean {
-  return [...going.keys()].some(({ start, end }) => offset >= start && offset < end)
+function isGoing(toRemove: ReadonlyMap<Item, Target>, offset: number): boolean {
+  return [...toRemove.keys()].some(({ start, end }) => offset >= start && offset < end)
 }
 
 /** Undefined when a collection loses all its entries and there is no place to write `{}` or `[]`. */
 function editsOf(
   text: string,
   { emptyAt }: ComposeItems,
-  going: ReadonlyMap<Item, Target>,
+  toRemove: ReadonlyMap<Item, Target>,
   mode: TextMode,
 ): TextEdit[] | undefined {
   const edits: TextEdit[] = []
-  for (const [collection, items] of groupBy(going, ([item]) => item.collection)) {
+  for (const [collection, items] of groupBy(toRemove, ([item]) => item.collection)) {
     if (items[0][0].flowStart !== undefined) {
       edits.push(...flowEdits(text, items, mode === 'comment'))
       continue
@@ -158,10 +165,10 @@ function emptied(text: string, at: number, empty: string, name: string): TextEdi
   return { name, start: at, end: at, text: empty, minus: [line], plus: [`${line}${empty}`] }
 }
 
-function isSafe(before: ComposeItems, going: ReadonlyMap<Item, Target>, after: string): boolean {
+function isSafe(before: ComposeItems, toRemove: ReadonlyMap<Item, Target>, after: string): boolean {
   const again = composeItems(after)
   if (again === undefined) return false
-  const gone = new Set([...going.keys()].map(({ collection, index }) => collection.items[index]))
+  const gone = new Set([...toRemove.keys()].map(({ collection, index }) => collection.items[index]))
   return shape(before.document.contents, gone) === shape(again.document.contents, new Set())
 }
 

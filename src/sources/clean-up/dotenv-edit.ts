@@ -51,25 +51,26 @@ export function editDotenv(
   }
   for (const { name } of targets) {
     const file = needed.get(name)
-    if (file !== undefined) keep(name, `${file} uses its value from here`)
+    if (file !== undefined) keep(name, `${file} still uses this variable`)
   }
   for (let before = -1; before !== kept.length; ) {
     before = kept.length
     const mentioned = mentions(
       statements.filter(({ name }) => !paths.has(name)).map(({ valueStart, end }) => text.slice(valueStart, end)),
     )
-    for (const name of paths.keys()) if (mentioned.has(name)) keep(name, 'a line that stays uses it as ${…}')
+    for (const name of paths.keys())
+      if (mentioned.has(name)) keep(name, 'a remaining line refers to the variable with ${…}')
   }
-  const going = statements.filter(({ name, isSet }) => isSet && paths.has(name))
-  const edits = going.map((statement) => editOf(text, statement, paths.get(statement.name) ?? '', mode))
+  const toRemove = statements.filter(({ name, isSet }) => isSet && paths.has(name))
+  const edits = toRemove.map((statement) => editOf(text, statement, paths.get(statement.name) ?? '', mode))
   const values = valuesOf(text)
   if (!isSafe(values, text, edits, paths)) {
     for (const name of paths.keys())
-      keep(name, 'removing it would change how other lines are read; is a quote missing?')
+      keep(name, 'removing the variable would change how other lines are parsed (check for a missing quote)')
     return { edits: [], kept, notes: [], values: new Map() }
   }
   const gone = new Map([...values].filter(([name]) => paths.has(name)))
-  return { edits, kept, notes: repeated(going), values: gone }
+  return { edits, kept, notes: repeated(toRemove), values: gone }
 }
 
 /**
@@ -108,10 +109,10 @@ function isSafe(
   before: ReadonlyMap<string, Sensitive<string>>,
   text: string,
   edits: readonly TextEdit[],
-  going: ReadonlyMap<string, string>,
+  toRemove: ReadonlyMap<string, string>,
 ): boolean {
   const after = valuesOf(edited(text, edits))
-  const expected = [...before].filter(([name]) => !going.has(name))
+  const expected = [...before].filter(([name]) => !toRemove.has(name))
   return (
     after.size === expected.length && expected.every(([name, value]) => after.get(name)?.reveal() === value.reveal())
   )
@@ -126,8 +127,6 @@ function repeated(statements: readonly Statement[]): string[] {
   return [...groupBy(statements, ({ name }) => name)].flatMap(([name, { length: count }]) =>
     count === 1
       ? []
-      : [
-          `${onOneLine(name)} is set ${count} times: all of them are removed, otherwise an earlier value would take effect`,
-        ],
+      : [`${onOneLine(name)} is set ${count} times: removing every assignment so that no earlier value takes effect`],
   )
 }

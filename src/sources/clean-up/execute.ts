@@ -115,12 +115,12 @@ export async function requireSameDatabase(
 ): Promise<void> {
   const here = index.rows === 0 || isRestored ? undefined : await database?.identity()
   if (here === undefined || isOfDatabase(index, here)) return
-  const whose = index.database?.label === here.label ? `another database behind ${here.label}` : index.database?.label
+  const whose = index.database?.label === here.label ? `a different database at ${here.label}` : index.database?.label
   throw new FinishError(
     'finish-other-database',
-    `the rows of the record ${index.id} came from ${whose}, not from ${here.label}`,
+    `the rows in undo record ${index.id} came from ${whose}, not from ${here.label}`,
     {
-      hint: `name that database, or another record: --undo --list shows the database of each. If it is the same one, moved or restored since: --undo ${index.id} --restored`,
+      hint: `specify the original database, or choose another record (\`--undo --list\` shows each record's database). If this is the same database after a move or restore, pass \`--undo ${index.id} --restored\``,
     },
   )
 }
@@ -134,9 +134,13 @@ export function isOfDatabase({ rows, database }: UndoIndex, { id }: DatabaseIden
 }
 
 export function noDatabase({ id, source }: UndoRecord): FinishError {
-  return new FinishError('finish-no-database', `the record ${id} (${source}) has rows of a database`, {
-    hint: 'name that database, as a role that may write',
-  })
+  return new FinishError(
+    'finish-no-database',
+    `undo record ${id} (${source}) contains database rows, but no database was specified`,
+    {
+      hint: 'specify the database, using a database user with write access',
+    },
+  )
 }
 
 type Cleaned =
@@ -154,10 +158,10 @@ function cleanFile(file: RecordedFile, { digests }: UndoRecord, files: FileAcces
     files.replace(file.path, bytes, Buffer.from(after, 'latin1'))
     return { kind: 'changed' }
   } catch (error) {
-    if (isSystemError(error)) return { kind: 'held-up', text: `the system refuses it: ${error.code}` }
+    if (isSystemError(error)) return { kind: 'held-up', text: `cannot read or write the file: ${error.code}` }
     if (error instanceof FinishError && error.code === 'finish-file-changed') return { kind: 'left', text: CHANGED }
     throw error
   }
 }
 
-const CHANGED = 'it was edited since it was looked at: run the clean-up again'
+const CHANGED = 'the file changed after the clean-up was planned: run the clean-up again'

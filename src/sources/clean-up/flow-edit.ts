@@ -15,25 +15,25 @@ import { lineEndOf } from '../../base/text/edit.ts'
 /** `going`: the entries to remove, all of the same collection. */
 export function flowEdits(
   text: string,
-  going: readonly (readonly [Item, Target])[],
+  toRemove: readonly (readonly [Item, Target])[],
   withComments: boolean,
 ): TextEdit[] {
-  const [first] = going
+  const [first] = toRemove
   if (first === undefined) return []
   const [{ collection }] = first
   const [from = 0, to = 0] = collection.range ?? []
-  const indices = new Set(going.map(([item]) => item.index))
-  const comments = withComments ? going.map(([item, target]) => commentAbove(text, item, target)) : []
+  const indices = new Set(toRemove.map(([item]) => item.index))
+  const comments = withComments ? toRemove.map(([item, target]) => commentAbove(text, item, target)) : []
   if (indices.size === collection.items.length) {
     // This also removes the line ends between the entries, and a comma after the last one.
-    const minus = going.map(([item]) => shown(text, item))
+    const minus = toRemove.map(([item]) => shown(text, item))
     const [{ name }] = first
     return [...comments, { name, start: from + 1, end: to - 1, text: '', minus, plus: [] }]
   }
   const token = collection.srcToken
   const starts = token?.type === 'flow-collection' ? token.items.map(({ start }) => start) : []
   const lead = Array.from(collection.items.keys()).findIndex((index) => !indices.has(index))
-  return [...comments, ...going.flatMap(([item]) => removal(text, item, item.index < lead, starts))]
+  return [...comments, ...toRemove.flatMap(([item]) => removal(text, item, item.index < lead, starts))]
 }
 
 function removal(text: string, item: Item, isLeading: boolean, starts: readonly CST.SourceToken[][]): TextEdit[] {

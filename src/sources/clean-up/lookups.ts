@@ -84,14 +84,23 @@ function changeIn(old: AirflowProcess, now: AirflowProcess | undefined, lookup: 
   const what = `the ${lookup.kind === 'environment' ? 'environment variable' : lookup.kind} ${lookup.id}`
   if (was === undefined) {
     if (is === undefined || !old.runsDags) return undefined
-    return { ...lookup, change: 'gained', text: `${name} does not get ${what} today, and would get it from ${is.from}` }
+    return {
+      ...lookup,
+      change: 'gained',
+      text: `${name} currently cannot find ${what}, but would read it from ${is.from} after the change`,
+    }
   }
   if (!old.runsDags && was.from === 'the database' && is !== undefined) return undefined
-  const today = `${name} gets ${what} from ${was.from} today`
+  const today = `${name} currently reads ${what} from ${was.from}`
   const why = now?.remark === undefined || lookup.kind === 'environment' ? '' : `: ${now.remark}`
-  if (is === undefined) return { ...lookup, change: 'lost', text: `${today}, and would no longer find it${why}` }
+  if (is === undefined)
+    return { ...lookup, change: 'lost', text: `${today}, but would no longer find it after the change${why}` }
   if (isSameData(was.data, is.data)) return undefined
-  return { ...lookup, change: 'replaced', text: `${today}, and would get another value from ${is.from}` }
+  return {
+    ...lookup,
+    change: 'replaced',
+    text: `${today}, but would read a different value from ${is.from} after the change`,
+  }
 }
 
 export function isSameData(one: Sensitive<JsonObject>, other: Sensitive<JsonObject>): boolean {

@@ -98,7 +98,7 @@ function goingPlaces({ entries, isProven, pathOf, imported, readers, texts }: Fi
   return { places, left }
 }
 
-const NOT_PROVEN = 'it was not proven to be in Vault as it is here'
+const NOT_PROVEN = 'could not verify that Vault has the same value'
 
 function planRows(
   places: readonly ProvenPlace[],
@@ -115,16 +115,16 @@ function planRows(
       left.push(leftPlace(one, reason, text))
       return []
     }
-    if (row === undefined) return leave('gone', 'the row is gone')
+    if (row === undefined) return leave('gone', 'the row no longer exists')
     const reading = rows.read(row)
-    if (reading.kind === 'blanked') return leave('gone', 'an earlier clean-up emptied the row')
+    if (reading.kind === 'blanked') return leave('gone', 'an earlier clean-up already emptied the row')
     const isSame =
       reading.kind === 'found' &&
       reading.found.id === one.entry.id &&
       imported.of(reading.found) === imported.at(one.origin)
-    if (!isSame) return leave('changed', 'the row was changed since it was imported: import it again')
+    if (!isSame) return leave('changed', 'the row changed after it was imported: import it again')
     if ((row.unreadable ?? []).length > 0)
-      return leave('kept', 'it holds bytes that are not text and could not be put back')
+      return leave('kept', 'the row contains binary data that an undo could not restore')
     return [rowEdit(row, one.entry.id, one.origin.where, rows.becomes(row))]
   })
   return { rows: edits, left }

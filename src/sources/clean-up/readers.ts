@@ -45,17 +45,18 @@ export function stillReadOf(
     const kind = kinds.get(origin) ?? entry.kind
     if (kind === 'connection' || kind === 'variable') {
       const file = code.get(name) ?? (source === 'helm' ? inValues : inCompose).get(name)
-      if (file !== undefined) return { name, text: `${file} reads it from its environment` }
+      if (file !== undefined) return { name, text: `${file} reads the variable directly from the environment` }
       const user = place.kind === 'lines' ? keyUser(place.parts ?? [], podFiles) : undefined
       if (user !== undefined) return { name, text: user }
       const own = users.of(place)
       const isForOthers = own.length > 0 && own.every(({ mayRunAirflow }) => !mayRunAirflow)
-      return isForOthers ? { name, text: `read by ${listed(own)}` } : undefined
+      return isForOthers ? { name, text: `still used by ${listed(own)}` } : undefined
     }
-    if (source === 'helm') return { name, text: 'read by the pods that get it' }
-    if (place.kind === 'file' && place.name === undefined) return { name, text: 'read by the containers that mount it' }
+    if (source === 'helm') return { name, text: 'still used by the pods that receive the value' }
+    if (place.kind === 'file' && place.name === undefined)
+      return { name, text: 'still used by the containers that mount the file' }
     const all = [...new Set([...users.of(place), ...users.taking(name)])]
-    return { name, text: `read by ${all.length === 0 ? 'the programs that get it from here' : listed(all)}` }
+    return { name, text: `still used by ${all.length === 0 ? 'the programs that load this file' : listed(all)}` }
   }
 }
 

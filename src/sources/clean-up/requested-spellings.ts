@@ -32,11 +32,11 @@ export function spellingsAsked(defined: readonly Lookup[], { code, uses, process
     if (isSpelled && kind === 'connection' && /_default$/i.test(id)) add(id.toLowerCase(), 'Airflow')
     for (const use of patterns.filter((one) => one.kind === kind)) {
       // An id that is only handed on is written somewhere in its spelling, unless the code changes its case.
-      const isHandedOn = isSpelled && !/[a-z]/i.test(use.id)
+      const isPassedThrough = isSpelled && !/[a-z]/i.test(use.id)
       const text = texts.get(use.file) ?? ''
-      if (matchesText(use.id, id.toLowerCase()) && (!isHandedOn || /\.(?:lower|casefold)\b/.test(text)))
+      if (matchesText(use.id, id.toLowerCase()) && (!isPassedThrough || /\.(?:lower|casefold)\b/.test(text)))
         add(id.toLowerCase(), use.file)
-      if (matchesText(use.id, id.toUpperCase()) && (!isHandedOn || /\.upper\b/.test(text)))
+      if (matchesText(use.id, id.toUpperCase()) && (!isPassedThrough || /\.upper\b/.test(text)))
         add(id.toUpperCase(), use.file)
     }
   }

@@ -42,8 +42,10 @@ function restoredAsIs(current: string, file: RecordedFile, digests: Digests): Re
     const place = placeOf(hunk, lines, { from, expected: hunk.line + drift }, digests)
     if (place === 'restored') continue
     const again = hunk.names.filter((name) => setNow.has(name) && !isSetBy(hunk.after, name))
-    if (place === undefined) left.push({ names: hunk.names, text: 'its place was edited since' })
-    else if (again.length > 0) left.push({ names: hunk.names, text: `${again.map(onOneLine).join(', ')} is set again` })
+    if (place === undefined)
+      left.push({ names: hunk.names, text: 'the surrounding lines were edited after the clean-up' })
+    else if (again.length > 0)
+      left.push({ names: hunk.names, text: `${again.map(onOneLine).join(', ')} was set again after the clean-up` })
     else {
       found.push({ ...hunk, line: place })
       drift = place - hunk.line

@@ -60,12 +60,15 @@ export class RowIndex {
     const now = this.find(change)?.columns
     if (isSameJson(now, change.after)) return { kind: 'done' }
     if (!isSameJson(now, change.before)) {
-      return { kind: 'other', text: now === undefined ? 'the row is gone' : 'the row was changed since' }
+      return {
+        kind: 'other',
+        text: now === undefined ? 'the row no longer exists' : 'the row has been modified in the meantime',
+      }
     }
     const other = change.before === undefined ? this.#byKey.get(`${change.table}:${key}`) : undefined
     return other === undefined
       ? { kind: 'change', change }
-      : { kind: 'other', text: 'there is another row of this name' }
+      : { kind: 'other', text: 'another row with the same id now exists' }
   }
 }
 

@@ -82,7 +82,7 @@ function gather(bytes: string, pieces: readonly Piece[]) {
   for (;;) {
     const piece = pieces[count]
     if (piece !== undefined && (count === 0 || piece.start < to || lineStart(bytes, piece.start) === to)) {
-      if (piece.start < done) throw new RangeError('two edits of one file reach into each other')
+      if (piece.start < done) throw new RangeError('two edits to the same file overlap')
       after += bytes.slice(done, piece.start) + piece.text
       done = piece.end
       to = Math.max(to, lineEnd(bytes, piece.start, piece.end))

@@ -49,7 +49,9 @@ export function planTexts(
   const goals = editable.flatMap((place) => goalsOf(place, imported, now, left))
   const planned = settle(goals, imported, now, texts)
   if (planned === undefined) {
-    const rest = goals.map(({ place }) => leftPlace(place, 'kept', 'removing it would change how the files are read'))
+    const rest = goals.map(({ place }) =>
+      leftPlace(place, 'kept', 'removing the value would change how the rest of the files are interpreted'),
+    )
     return { ...NOTHING, left: [...left, ...rest] }
   }
   const kept = [...planned].flatMap(([file, { result }]) => keptPlaces(file.path, result, goals))
@@ -74,9 +76,9 @@ function goalsOf(place: ProvenPlace, imported: ImportedValues, now: readonly Rea
   const there = foundIn(now).filter((one) => isSamePlace(one, place))
   const value = imported.at(place.origin)
   const same = there.filter((one) => imported.of(one) === value)
-  if (there.length === 0) left.push(leftPlace(place, 'gone', 'it is no longer there'))
+  if (there.length === 0) left.push(leftPlace(place, 'gone', 'the value is no longer in the file'))
   else if (same.length === 0)
-    left.push(leftPlace(place, 'changed', 'it was changed since it was imported: import it again'))
+    left.push(leftPlace(place, 'changed', 'the value changed after it was imported: import it again'))
   return same.flatMap((one) => goalAt(one, place, imported))
 }
 
@@ -285,7 +287,7 @@ function sourcesLeft(values: ReadonlyMap<string, Sensitive<string>>, setters: Re
       const file = setters.get(variable)
       return file === undefined
         ? []
-        : [`${onOneLine(name)}: its value came from ${variable}, which stays in ${file.shown}`]
+        : [`the value of ${onOneLine(name)} came from ${variable}, which is still set in ${file.shown}`]
     })
   })
 }
@@ -307,7 +309,7 @@ function copiesOf(planned: PlannedFiles): ByHand[] {
         {
           where,
           ids: [name],
-          text: `the value of ${onOneLine(name)} is here once more: remove it when nothing reads it here`,
+          text: `this line contains a copy of the value of ${onOneLine(name)}: remove the copy once nothing uses it`,
         },
       ]
     })

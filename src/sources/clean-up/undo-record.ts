@@ -183,10 +183,12 @@ export function encodeRecord({ id, createdAt, source, digests, rows, files }: Un
 
 /** @throws {FinishError} 'finish-undo-broken'. */
 export function decodeRecord(value: Json): UndoRecord {
-  const record = new RecordParser(value, 'the record')
+  const record = new RecordParser(value, 'record')
   if (record.number('format') !== FORMAT) {
-    const text = 'the undo record is of a form that this version of Plenum does not know'
-    throw new FinishError('finish-undo-broken', text, { hint: 'use the version that wrote it, or a newer one' })
+    const text = "this version of Plenum does not support the undo record's format"
+    throw new FinishError('finish-undo-broken', text, {
+      hint: 'use the version of Plenum that wrote the record, or a newer one',
+    })
   }
   return {
     id: record.text('id'),
@@ -293,8 +295,8 @@ class RecordParser {
 
   refuse(key?: string): never {
     const where = key === undefined ? this.#name : `${this.#name}, ${key}`
-    throw new FinishError('finish-undo-broken', `the undo record cannot be read: ${where}`, {
-      hint: 'older versions of it may still lie in Vault',
+    throw new FinishError('finish-undo-broken', `cannot read the undo record: invalid data at ${where}`, {
+      hint: 'check whether Vault still has an older version of the record',
     })
   }
 }

@@ -168,8 +168,8 @@ export async function forgetUndo(store: UndoStore, id: string, signal?: AbortSig
 }
 
 function unknown(store: UndoStore, id: string): FinishError {
-  return new FinishError('finish-undo-unknown', `there is no undo record ${id} of the hub ${store.hub}`, {
-    hint: '--undo --list shows the records that there are',
+  return new FinishError('finish-undo-unknown', `undo record ${id} not found in the hub ${store.hub}`, {
+    hint: 'pass `--undo --list` to list the undo records',
   })
 }
 
@@ -211,15 +211,18 @@ async function put(
     if (error.code !== 'vault-cas-mismatch') throw error
     throw cas === 0
       ? taken(path, error)
-      : new FinishError('finish-busy', `somebody else works on the undo record ${path}`, {
-          hint: 'wait for the other run to end, then run it again',
+      : new FinishError('finish-busy', `another process is using the undo record ${path}`, {
+          hint: 'wait for the other process to finish, then try again',
           cause: error,
         })
   }
 }
 
 function taken(path: string, cause?: unknown): FinishError {
-  return new FinishError('finish-undo-taken', `${path} holds another undo record`, { hint: 'run it again', cause })
+  return new FinishError('finish-undo-taken', `a different undo record already exists at ${path}`, {
+    hint: 'run the command again',
+    cause,
+  })
 }
 
 function encodeIndex({ steps, files, database, ...index }: UndoIndex): Sensitive<JsonRecord> {
@@ -258,7 +261,7 @@ function isTexts(value: Json | undefined): value is readonly string[] {
 }
 
 function broken(id: string): never {
-  throw new FinishError('finish-undo-broken', `the undo record ${id} is not whole`, {
-    hint: 'older versions of its parts may still lie in Vault',
+  throw new FinishError('finish-undo-broken', `undo record ${id} is incomplete or corrupt`, {
+    hint: "check whether Vault still has older versions of the record's parts",
   })
 }

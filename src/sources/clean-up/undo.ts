@@ -64,9 +64,9 @@ function restoreFile(
 }
 
 function whyNot(error: unknown): string | undefined {
-  if (isSystemError(error)) return `the system refuses it: ${error.code}`
+  if (isSystemError(error)) return `cannot read or write the file: ${error.code}`
   const isChanged = error instanceof FinishError && error.code === 'finish-file-changed'
-  return isChanged ? 'it was edited at the same time: run it again' : undefined
+  return isChanged ? 'the file was modified during the undo: run the command again' : undefined
 }
 
 async function restoreRows(

@@ -28,17 +28,17 @@ export function editValues(
   const own = files.filter(({ path }) => targets.some(({ parts }) => parts.some(({ file }) => file === path)))
   const kept = new Map<ValuesTarget, Kept>()
   for (;;) {
-    const going = targets.filter((target) => !kept.has(target))
-    const results = new Map(own.map((file) => [file, editFile(file, going, mode)]))
+    const toRemove = targets.filter((target) => !kept.has(target))
+    const results = new Map(own.map((file) => [file, editFile(file, toRemove, mode)]))
     const after = files.map((file) => {
       const edits = results.get(file)?.edits ?? []
       return { ...file, bytes: Buffer.from(edited(decodeText(file).text, edits)) }
     })
-    for (const target of going) {
+    for (const target of toRemove) {
       const text = obstacleOf(target, results, after)
       if (text !== undefined) kept.set(target, { name: target.name, text })
     }
-    if (going.some((target) => kept.has(target))) continue
+    if (toRemove.some((target) => kept.has(target))) continue
     const keptIn = ({ path }: TextFile): Kept[] => [...kept].flatMap(([{ file }, one]) => (file === path ? one : []))
     return new Map([...results].map(([file, result]) => [file, { ...result, kept: keptIn(file) }]))
   }
@@ -54,16 +54,16 @@ function obstacleOf(
   )
   if (refused[0] !== undefined) return refused[0].text
   const expanding = after.find(({ bytes }) => bytes.includes(`$(${name})`))
-  if (expanding !== undefined) return `another variable in ${expanding.shown} is made from it`
+  if (expanding !== undefined) return `another variable in ${expanding.shown} refers to this one`
   for (const { holder, name: key } of parts) {
     const user = holder === undefined ? undefined : after.find((file) => usesKey(file, holder, key))
-    if (user !== undefined) return `something else in ${user.shown} needs the key ${key} of ${holder}`
+    if (user !== undefined) return `another setting in ${user.shown} needs the key ${key} of ${holder}`
   }
   return undefined
 }
 
-function editFile(file: TextFile, going: readonly ValuesTarget[], mode: TextMode): TextRemovals {
-  const targets = going.flatMap(({ parts, path }) =>
+function editFile(file: TextFile, toRemove: readonly ValuesTarget[], mode: TextMode): TextRemovals {
+  const targets = toRemove.flatMap(({ parts, path }) =>
     parts.flatMap((part): PlacedTarget[] => (part.file === file.path ? [{ ...part, path }] : [])),
   )
   const { text, headers } = unfolded(decodeText(file).text, targets)

@@ -25,7 +25,7 @@ async function load(): Promise<ParsePython> {
   const parser = new Parser().setLanguage(await Language.load(grammarFile()))
   return (text, read) => {
     const tree = parser.parse(text)
-    if (tree === null) throw new Error('the parser has no grammar')
+    if (tree === null) throw new Error('the Python parser has no grammar loaded')
     try {
       return read(tree.rootNode)
     } finally {

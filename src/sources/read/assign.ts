@@ -75,8 +75,8 @@ export function projectAssigner({ rules, map, projects, mentions, holding }: Pro
 export function requireProjectName(project: string): void {
   if (isProjectName(project)) return
   const lower = project.toLowerCase()
-  throw new ImportError('import-project-name', `${JSON.stringify(project)} cannot be the name of a project`, {
-    hint: isProjectName(lower) ? `write ${lower}` : PROJECT_NAME_FORM,
+  throw new ImportError('import-project-name', `${JSON.stringify(project)} is not a valid project name`, {
+    hint: isProjectName(lower) ? `use lower case: ${lower}` : PROJECT_NAME_FORM,
   })
 }
 

@@ -77,7 +77,7 @@ export interface JudgeOptions extends SelectOptions {
 export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
   const spellings = spellingsOf(found, options)
   if (!isAsked([found.id, ...spellings.map(({ id }) => id)], found.kind, options))
-    return leave(found, 'not-asked', 'was not asked for', undefined)
+    return leave(found, 'not-asked', 'excluded by --only or --except', undefined)
   // Before the class, because a reference such as `op://…` looks like configuration.
   const standIn = found.kind === 'name' && options.names === 'none' ? undefined : standInOf(found)
   if (standIn !== undefined) {
@@ -95,24 +95,29 @@ export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
     return leave(
       found,
       'declared',
-      'plenum.yaml says where its value comes from',
-      'declare it as external to import it',
+      'plenum.yaml already declares a source for this value',
+      'declare the entry as external to import it',
     )
   }
   const claimed = declared.find(({ isByTeam }) => isByTeam === true)
   const ruled = claimed && options.assign(candidate.targets[0].id, found.kind, found.id)
   if (ruled !== undefined && 'pattern' in ruled && ruled.project !== claimed?.project) {
-    const text = `is assigned to ${ruled.project} (${reasonOf(ruled)}), but the file of ${claimed?.project} declares it`
+    const text = `the entry is assigned to ${ruled.project} (${reasonOf(ruled)}), but is declared in the project file of ${claimed?.project}`
     const rule = `--project ${shellQuote(`${candidate.targets[0].id}=${claimed?.project}`)}`
-    return refuse(found, 'import-other-team', text, `remove that declaration, or give the entry to that team: ${rule}`)
+    return refuse(
+      found,
+      'import-other-team',
+      text,
+      `remove the declaration, or assign the entry to the project that declares it: ${rule}`,
+    )
   }
   const isWanted = declared.length > 0 || options.withDefaults || isNamed(found, options.only)
   if (!isWanted && isUntouchedDefault(found)) {
     return leave(
       found,
       'default',
-      "one of Airflow's own default connections, never edited",
-      '--with-defaults imports it',
+      "one of Airflow's default connections, never edited",
+      'pass --with-defaults to import it',
     )
   }
   if (byteLength(found.data) > MAX_BYTES) return tooLarge(found)
@@ -141,8 +146,13 @@ export function byteLength(data: Sensitive<JsonObject>): number {
 }
 
 export function tooLarge(found: FoundEntry): Refusal {
-  const text = `is larger than ${MAX_BYTES.toLocaleString('en-US')} bytes, which is more than an entry in Vault may have`
-  return refuse(found, 'import-too-large', text, 'keep it in a file or an object store, and the path to it here')
+  const text = `the value exceeds the limit of ${MAX_BYTES.toLocaleString('en-US')} bytes for a Vault entry`
+  return refuse(
+    found,
+    'import-too-large',
+    text,
+    'store the value in a file or an object store, and put only its path in the entry',
+  )
 }
 
 /** Whether `only` has exactly this id, and not just a pattern for it. */
@@ -156,14 +166,15 @@ function judgeClass(found: FoundEntry, { names, classes, classify }: JudgeOption
     found.data.map(({ value }) => (typeof value === 'string' ? value : '')),
   )
   const text = `${CLASS_WORDS[kind]} (${because})`
-  if (names === 'none') return leave(found, 'name-class', text, '--names secrets or --names variables imports it')
-  return classes.includes(kind) ? undefined : leave(found, 'name-class', text, `--class ${kind} imports it`)
+  if (names === 'none')
+    return leave(found, 'name-class', text, 'pass --names secrets or --names variables to import it')
+  return classes.includes(kind) ? undefined : leave(found, 'name-class', text, `pass --class ${kind} to import it`)
 }
 
 const CLASS_WORDS = {
   secret: 'looks like a secret',
   configuration: 'looks like configuration',
-  unknown: 'may be a secret or not',
+  unknown: 'may or may not be a secret',
 } as const
 
 function place(found: FoundEntry, spellings: Spellings, options: JudgeOptions): Judgement {
@@ -189,14 +200,14 @@ function placeSecret(found: FoundEntry, { assign }: JudgeOptions): Judgement {
   const home =
     own === undefined || isRuled
       ? homeOf(assigned)
-      : ({ project: own, because: 'source', reason: 'the source names it' } as const)
+      : ({ project: own, because: 'source', reason: 'project specified by the source' } as const)
   if (!isProjectName(home.project)) {
-    const text = `${JSON.stringify(home.project)} cannot be the name of a project`
+    const text = `${JSON.stringify(home.project)} is not a valid project name`
     return refuse(
       found,
       'import-project-name',
       text,
-      `--project 'secret:${found.id}=PROJECT' assigns it to another one`,
+      `pass --project 'secret:${found.id}=PROJECT' to assign the secret to another project`,
     )
   }
   const id = `${home.project}/${name}`
@@ -229,7 +240,7 @@ function entryOf(
       known === undefined
         ? homeOf(assign(asked, found.kind, ...aliases))
         : ({ project: known.project, because: 'declared', reason: 'declared in plenum.yaml' } as const)
-    const text = `${name} is imported as ${id === name ? 'it is written' : id}: ${because}`
+    const text = `${name} is imported ${id === name ? 'under the same name' : `as ${id}`}: ${because}`
     return { ...home, id, notes: because === undefined ? [] : [{ kind: 'normalised', text }] }
   }
   return { kind, targets: [targetOf(first), ...others.map(targetOf)], field: undefined, data: found.data, found }
@@ -249,13 +260,13 @@ function reasonOf(assignment: Assignment): string {
     case 'map':
       return `map file: ${assignment.pattern}`
     case 'name':
-      return 'named in it'
+      return 'project name appears in the id'
     case 'dags':
-      return `only DAGs in ${assignment.folder} mention it`
+      return `only mentioned by DAGs in ${assignment.folder}`
     case 'holding':
       return assignment.candidates.length === 0
-        ? 'nothing says where it belongs'
-        : `names ${assignment.candidates.join(' and ')}`
+        ? 'no matching project found'
+        : `id matches several projects: ${assignment.candidates.join(' and ')}`
   }
 }
 
@@ -264,13 +275,13 @@ const PROTO = '__proto__'
 
 function secretFinding(name: string): IdFinding | undefined {
   if (/^[A-Za-z0-9_.-]{1,200}$/.test(name) && !/^\.{1,2}$/.test(name)) return undefined
-  const text = 'the name of a secret has 1 to 200 letters, digits, "_", "." and "-", and is not . or ..'
-  return { severity: 'error', text, hint: 'rename it in the source, or leave it out with --except' }
+  const text = 'a secret name must be 1 to 200 letters, digits, "_", "." or "-", and cannot be "." or ".."'
+  return { severity: 'error', text, hint: 'rename the secret in the source, or skip it with --except' }
 }
 
 function checked(found: FoundEntry, finding: IdFinding | undefined, candidate: Candidate): Judgement {
   if (candidate.targets[0].id.split('/').includes(PROTO))
-    return refuse(found, 'import-id', `${PROTO} cannot be an id`, 'rename it in the source')
+    return refuse(found, 'import-id', `${PROTO} is not a valid id`, 'rename the entry in the source')
   if (finding?.severity === 'error') return refuse(found, 'import-id', finding.text, finding.hint)
   const findings = finding === undefined ? [] : [findingOf(found, 'warning', 'import-id', finding.text, finding.hint)]
   return { kind: 'candidate', candidate, findings }

@@ -19,25 +19,25 @@ const NEWEST = '3.3'
 
 const NAMES = { airflow: 'Airflow', provider: 'provider' } as const
 const HINTS = {
-  airflow: '`airflow version` shows it: give it with --airflow-version, or correct airflow.version in plenum.yaml',
-  provider: '`airflow providers list` shows it: give it with --provider, or correct airflow.provider in plenum.yaml',
+  airflow: 'check with `airflow version`, then pass --airflow-version or correct airflow.version in plenum.yaml',
+  provider: 'check with `airflow providers list`, then pass --provider or correct airflow.provider in plenum.yaml',
 } as const
 
 /** Chooses the versions. `given` are those that the caller names; they win. Then the first source does. */
 export function chooseVersions(
-  said: readonly DetectedVersion[],
+  detected: readonly DetectedVersion[],
   given: { readonly airflow: string | undefined; readonly provider: string | undefined },
 ): ChosenVersions {
-  const airflow = given.airflow === undefined ? agreed(said, 'airflow') : NOTHING
+  const airflow = given.airflow === undefined ? agreed(detected, 'airflow') : NOTHING
   const version = given.airflow ?? airflow.versions.at(-1) ?? NEWEST
-  const pinned = given.provider === undefined ? agreed(said, 'provider') : NOTHING
+  const pinned = given.provider === undefined ? agreed(detected, 'provider') : NOTHING
   const shipped = pinned.versions.at(-1) ?? shippedProvider(version)
   const chosen = {
     airflow: given.airflow ?? briefVersion(version, 'airflow'),
     provider: given.provider ?? briefVersion(shipped, 'provider'),
   }
-  const unsure = given.airflow === undefined ? whyUnsure(said, airflow) : undefined
-  const guess = { text: `${unsure}; the new plenum.yaml guesses ${chosen.airflow}`, hint: HINTS.airflow }
+  const unsure = given.airflow === undefined ? whyUnsure(detected, airflow) : undefined
+  const guess = { text: `${unsure}, so the new plenum.yaml assumes ${chosen.airflow}`, hint: HINTS.airflow }
   return {
     ...chosen,
     sources: { airflow: airflow.where || undefined, provider: pinned.where || undefined },
@@ -60,14 +60,14 @@ interface Agreed {
 const NOTHING: Agreed = { versions: [], where: '', others: [] }
 
 /** Takes what the first source says. Later sources that fit make it more exact: `2.9`, then `2.9.3`, gives `2.9.3`. */
-function agreed(said: readonly DetectedVersion[], of: DetectedVersion['of']): Agreed {
-  const [first, ...rest] = said.filter((one) => one.of === of && one.versions.length > 0)
+function agreed(detected: readonly DetectedVersion[], of: DetectedVersion['of']): Agreed {
+  const [first, ...rest] = detected.filter((one) => one.of === of && one.versions.length > 0)
   return first === undefined
     ? NOTHING
     : rest.reduce<Agreed>(
-        (sofar, one) => {
-          const both = sofar.versions.flatMap((a) => one.versions.flatMap((b) => moreExact(a, b, of) ?? []))
-          return both.length === 0 ? { ...sofar, others: [...sofar.others, one] } : { ...sofar, versions: both }
+        (merged, one) => {
+          const both = merged.versions.flatMap((a) => one.versions.flatMap((b) => moreExact(a, b, of) ?? []))
+          return both.length === 0 ? { ...merged, others: [...merged.others, one] } : { ...merged, versions: both }
         },
         { ...first, others: [] },
       )
@@ -82,13 +82,13 @@ function moreExact(a: string, b: string, of: DetectedVersion['of']): string | un
   return b.startsWith(`${a}.`) ? b : undefined
 }
 
-function whyUnsure(said: readonly DetectedVersion[], { versions, where }: Agreed): string | undefined {
+function whyUnsure(detected: readonly DetectedVersion[], { versions, where }: Agreed): string | undefined {
   if (versions.length === 1) return undefined
-  if (versions.length > 1) return `${where} may be of Airflow ${versions.join(', ')}`
-  const silent = said.find((one) => one.of === 'airflow')
+  if (versions.length > 1) return `${where} matches several Airflow versions (${versions.join(', ')})`
+  const silent = detected.find((one) => one.of === 'airflow')
   return silent === undefined
-    ? 'no source shows the version of Airflow'
-    : `${silent.where} does not show its version of Airflow`
+    ? 'cannot detect the Airflow version from any source'
+    : `cannot detect the Airflow version from ${silent.where}`
 }
 
 function contradiction(
@@ -97,7 +97,7 @@ function contradiction(
   chosen: string,
 ): ChosenVersions['doubts'] {
   if (others.length === 0) return []
-  const against = others.map((one) => `${one.where} says ${one.versions.join(' or ')}`)
-  const text = `${where} says ${NAMES[of]} ${versions.join(' or ')}, but ${[...new Set(against)].join(', ')}; the new plenum.yaml has ${chosen}`
+  const against = others.map((one) => `${one.where} indicates ${one.versions.join(' or ')}`)
+  const text = `${where} indicates ${NAMES[of]} ${versions.join(' or ')}, but ${[...new Set(against)].join(', ')} (the new plenum.yaml uses ${chosen})`
   return [{ text, hint: HINTS[of] }]
 }

@@ -60,7 +60,10 @@ export function defaultConnection(module: Module, node: Node): { splices: Splice
   if (!dag || !/^airflow\.(?:.*\.)?DAG$/.test(nameOf(dag)) || !isPlain || !removal) return undefined
   const added = withDefault(module, dag, `"${kind}_conn_id": "${id}"`.replaceAll('"', read.quote))
   return (
-    added && { splices: [{ ...removal, text: '' }, added], what: `The DAG names the connection ${id} in default_args.` }
+    added && {
+      splices: [{ ...removal, text: '' }, added],
+      what: `The DAG now sets the connection ${id} in default_args.`,
+    }
   )
 }
 

@@ -65,7 +65,7 @@ function decide(
   options: EditOptions,
 ): { edits: Map<Use, Edit | Ready>; left: Map<Use, Reason>; needs: NeededEntry[] } {
   const values = groupBy([...outcomes.values()].filter(isCandidate), ({ read }) => `${read.kind} ${read.name}`)
-  const bonds = new Map([...values].map(([key, value]) => [key, bondOf(value, files, uses, options)]))
+  const blockers = new Map([...values].map(([key, value]) => [key, bondOf(value, files, uses, options)]))
   // An id that the code asks for may lie in a database that nobody has read, and Vault would hide it.
   const asked = (kind: Use['kind']): string[] => uses.filter((use) => use.kind === kind).map(({ id }) => id)
   // `Variable.get("x")` and AIRFLOW_VAR_X mean one value. The plain name X means another.
@@ -73,7 +73,7 @@ function decide(
     [id, id.toUpperCase()].some((name) => values.has(`environment ${name}`)) ||
     !values.has(`environment AIRFLOW_VAR_${id.toUpperCase()}`)
   const { needs, targets } = entriesFor(
-    [...values].filter(([key]) => bonds.get(key) === undefined).map(([, value]) => value),
+    [...values].filter(([key]) => blockers.get(key) === undefined).map(([, value]) => value),
     {
       connections: new Set([...(options.taken?.connections ?? []), ...asked('connection')]),
       variables: new Set([...(options.taken?.variables ?? []), ...asked('variable').filter(isOtherValue)]),
@@ -88,7 +88,7 @@ function decide(
     } else if (!isCandidate(outcome)) edits.set(use, outcome)
     else if (targets.has(outcome) || (isFault && use.kind !== 'environment'))
       edits.set(use, { ...outcome, target: targets.get(outcome) })
-    else if (isFault) left.set(use, bonds.get(`${use.kind} ${use.id}`) ?? 'taken')
+    else if (isFault) left.set(use, blockers.get(`${use.kind} ${use.id}`) ?? 'taken')
   }
   return { edits, left, needs }
 }
@@ -122,8 +122,8 @@ function bondOf(
 }
 
 function described({ read, target, tasks, templates }: Edit): string {
-  if (target?.field) return `${read.name} is read as ${target.field} of the connection ${target.id}.`
-  if (target) return `${read.name} is read as the variable ${target.id}.`
-  if (tasks.length + templates.length === 0) return `The unused read of the connection ${read.name} is deleted.`
-  return `The ${read.kind} ${read.name} is read when the task runs.`
+  if (target?.field) return `${read.name} is now read from the ${target.field} field of the connection ${target.id}.`
+  if (target) return `${read.name} is now read from the variable ${target.id}.`
+  if (tasks.length + templates.length === 0) return `Removed an unused read of the connection ${read.name}.`
+  return `The ${read.kind} ${read.name} is now read when the task runs.`
 }

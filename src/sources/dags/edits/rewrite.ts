@@ -110,10 +110,10 @@ function airflowClass(module: Module, name: string): string | undefined {
   )?.local
 }
 
-function freeName(module: Module, wishes: readonly string[]): string {
+function freeName(module: Module, candidateNames: readonly string[]): string {
   const isFree = (name: string): boolean =>
     mentionsOf(module, name).length === 0 && !module.imports.some(({ local }) => local === name)
-  return wishes.find(isFree) ?? freeName(module, [`${wishes.at(-1)}_`])
+  return candidateNames.find(isFree) ?? freeName(module, [`${candidateNames.at(-1)}_`])
 }
 
 /** Below the last import of Airflow or of `*`, or else below the last import. */
@@ -130,7 +130,7 @@ export function spliced(text: string, splices: readonly Splice[]): string {
   let done = 0
   const sorted = splices.toSorted((a, b) => a.start - b.start || a.end - b.end)
   for (const [index, { start, end, text: put }] of sorted.entries()) {
-    if (start < done) throw new Error('two edits of DAG code overlap')
+    if (start < done) throw new Error('two edits to the same DAG file overlap')
     result += text.slice(done, start) + put
     done = end
     // A paragraph that goes takes the empty line above it along.

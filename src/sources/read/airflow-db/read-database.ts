@@ -22,7 +22,7 @@ export async function readAirflowDatabase(
       else blanked += 1
     }
   }, signal)
-  const moved = blanked === 0 ? [] : [`${plural(blanked, 'row was', 'rows were')} moved to Vault before`]
+  const moved = blanked === 0 ? [] : [`${plural(blanked, 'row was', 'rows were')} already moved to Vault`]
   return {
     source: 'airflow-db',
     label: database.target.label,

@@ -70,8 +70,8 @@ function read(id: string, node: YamlNode, plain: PlainReading, format: ExportFor
 /** The finding has no id, because such a line may be a piece of another value. */
 const NO_CONNECTION: WrittenConnection = {
   kind: 'refused',
-  text: 'it is neither the fields of a connection nor a URI',
-  hint: 'correct it, or remove it from the file',
+  text: 'the entry is not a connection: expected connection fields or a URI',
+  hint: 'correct the entry, or remove it from the file',
 }
 
 function refused(text: string, hint: string): WrittenConnection {
@@ -81,18 +81,21 @@ function refused(text: string, hint: string): WrittenConnection {
 function readJsonLine(id: string, text: Sensitive<string>): WrittenConnection {
   const node = readLocatedJson({ shown: '', text: text.reveal(), findings: [] })
   if (node?.kind !== 'map')
-    return refused('it begins like JSON, but is not valid JSON', 'export it again, or correct it here')
+    return refused(
+      'the connection starts with { but is not valid JSON',
+      'export the connection again, or correct the JSON',
+    )
   return readFields(id, node, jsonPlain)
 }
 
 function readFields(id: string, node: YamlMap, plain: PlainReading): WrittenConnection {
   const other = textAt(node, 'conn_id', plain)
   if (other !== undefined && other !== id && findStandIn(other) === undefined) {
-    return refused('its conn_id is not the id under which it is written', 'make the two the same')
+    return refused("the connection's conn_id differs from the key that it is listed under", 'use the same id for both')
   }
   const dejson = node.entries.get('extra_dejson')
   if (dejson !== undefined && node.entries.has('extra')) {
-    return refused('it has an extra and an extra_dejson', 'keep one of the two')
+    return refused('the connection has both extra and extra_dejson', 'remove either extra or extra_dejson')
   }
   // Unknown keys are kept here, so that they are refused by name later.
   const kept = [...node.entries].filter(([key]) => FIELDS.has(key) || !KNOWN.has(key))
@@ -113,7 +116,7 @@ function extraText(node: YamlNode | undefined, plain: PlainReading): string | un
   return node.kind === 'scalar' && !node.isPlain ? node.text : compactJson(node, plain)
 }
 
-const OWN_TEXT = 'its extra stays a text: as an object its numbers would lose digits'
+const OWN_TEXT = 'the extra field is imported as a string, because parsing it would lose digits from its numbers'
 
 /** Keeps the text of an `extra` whose numbers would change: as an object `1.0` would come back as 1. */
 function keepingNumbers(written: WrittenConnection, extra: string | undefined): WrittenConnection {
@@ -131,7 +134,8 @@ function readExportedUri(id: string, written: Sensitive<string>): WrittenConnect
   if (read.kind === 'refused') return read
   const notes: Note[] = [...read.notes, ...uriLosses(read.data)]
   if (isReadOtherwise) {
-    const text = 'its host is stored exactly as exported; Airflow itself would read it in lower case, or not at all'
+    const text =
+      'the host is imported exactly as exported, although Airflow would lowercase or drop it when reading this URI'
     notes.push({ kind: 'normalised', text })
   }
   return { ...read, notes }
@@ -140,8 +144,8 @@ function readExportedUri(id: string, written: Sensitive<string>): WrittenConnect
 /** Notes on what `get_uri` leaves out. It is the same in Airflow 2.7 to 3.3. */
 function uriLosses(data: Sensitive<JsonObject>): Note[] {
   const { port } = data.reveal()
-  const lost = ['description', 'capital letters in its type', ...(port === undefined ? ['a port of 0'] : [])]
-  return [lossy(`a URI does not hold: ${lost.join(', ')}; if Airflow had that, the export lost it`)]
+  const lost = ['description', 'capital letters in the connection type', ...(port === undefined ? ['a port of 0'] : [])]
+  return [lossy(`exporting as a URI drops the following, if present: ${lost.join(', ')}`)]
 }
 
 function textAt({ entries }: YamlMap, key: string, plain: PlainReading): string | undefined {

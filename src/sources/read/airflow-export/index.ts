@@ -49,14 +49,19 @@ function readEntry(entry: Entry, kind: ExportKind, file: Entries, variables: Var
 function factsOf({ shown }: TextFile, all: Entries, kind: ExportKind, { wrapped }: VariableFile): string[] {
   const facts = [`${shown}: ${plural(all.entries.length, kind.replace(/s$/, ''))} as ${SPELLED[all.format]}`]
   if (kind === 'variables' && wrapped > 0) {
-    facts.push(`${shown}: ${wrapped} with value and description, which Airflow 2 would store as one value`)
+    facts.push(`${shown}: ${wrapped} with a description (Airflow 2 would import it as part of the value)`)
   }
   return facts
 }
 
-const SPELLED: Readonly<Record<ExportFormat, string>> = { json: 'JSON', yaml: 'YAML', env: 'lines' }
+const SPELLED: Readonly<Record<ExportFormat, string>> = { json: 'JSON', yaml: 'YAML', env: 'id=value lines' }
 
-const NO_ID: Problem = { severity: 'error', code: 'import-id', text: 'its id is empty', hint: 'give it one' }
+const NO_ID: Problem = {
+  severity: 'error',
+  code: 'import-id',
+  text: 'the entry has an empty id',
+  hint: 'give the entry an id',
+}
 
 function unclear({ shown }: TextFile): Finding {
   return {
@@ -64,7 +69,7 @@ function unclear({ shown }: TextFile): Finding {
     code: 'import-export-unclear',
     where: shown,
     id: undefined,
-    text: 'it does not show whether these are connections or variables; nothing of it was read',
-    hint: 'say which with --what connections or --what variables',
+    text: 'skipped the file: cannot determine whether it contains connections or variables',
+    hint: 'pass --what connections or --what variables',
   }
 }

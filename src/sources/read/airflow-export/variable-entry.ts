@@ -65,8 +65,8 @@ export function variableEntry(entry: Entry, file: VariableFile): FoundEntry | Fi
 const NULL: Problem = {
   severity: 'warning',
   code: 'import-export-null',
-  text: 'it is null: Airflow could not decrypt it when it exported, or its text is null; it is not imported',
-  hint: 'look at it in Airflow, and set it by hand',
+  text: 'skipped the variable because its exported value is null: either Airflow could not decrypt it, or its value is the string "null"',
+  hint: 'check the variable in Airflow, and set it in Vault manually',
 }
 
 type ValueText = { readonly kind: 'json' } | { readonly kind: 'text'; readonly text: string }
@@ -98,7 +98,7 @@ function wrapping(node: YamlNode, plain: PlainReading): Wrapping | undefined {
 function formNotes(node: YamlNode, wrapper: Wrapping | undefined): Note[] {
   if (wrapper !== undefined || node.kind !== 'map' || !node.entries.has('value')) return []
   const text =
-    'it is an object with a key "value", imported as a whole; Airflow 3 would import only what is under "value"'
+    'the variable is an object with a "value" key: Plenum imports the whole object, but Airflow 3 would import only the content of "value"'
   return [{ kind: 'dialect', text }]
 }
 
@@ -107,17 +107,17 @@ function losses(kind: ValueText['kind'], isWrapped: boolean, file: VariableFile)
   if (kind === 'json') {
     notes.push(
       lossy(
-        'it is JSON, and the export keeps its meaning alone: blanks, the spelling of numbers and texts, keys that are written twice are lost; it is stored as Airflow would import it',
+        'the export reformatted this JSON value, so its original whitespace, number and string formatting and duplicate keys are lost (stored as Airflow would import it)',
       ),
     )
   } else if (!file.keepsQuotes) {
     notes.push(
       lossy(
-        'Airflow before 3.3.2 exports a text and the same text as JSON, in quotes, alike; it is imported without quotes',
+        'if the original value was a quoted JSON string, its quotes are lost: Airflow before 3.3.2 removes them on export',
       ),
     )
   }
-  if (!isWrapped && file.wrapped === 0) notes.push(lossy('Airflow 2 exports no descriptions'))
+  if (!isWrapped && file.wrapped === 0) notes.push(lossy('Airflow 2 does not export descriptions'))
   return notes
 }
 

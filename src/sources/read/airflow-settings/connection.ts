@@ -63,7 +63,8 @@ export function readConnection(entry: Entry, findings: Finding[]): FoundEntry | 
   const fields = new Map<FieldName, ScalarText>()
   for (const name of Object.keys(FIELDS) as FieldName[]) {
     const field = fieldText(entry, name)
-    if (field === undefined) return refuse(`its ${name} is a list or a mapping`, 'write a text')
+    if (field === undefined)
+      return refuse(`${name} must be a string, not a list or mapping`, 'write the value as a string')
     const standIn = findStandIn(field.text)
     if (standIn !== undefined) {
       findings.push(notAValueFinding(standIn, id?.text, originOf(entry).where))
@@ -75,28 +76,29 @@ export function readConnection(entry: Entry, findings: Finding[]): FoundEntry | 
   if (unknown.length > 0) findings.push(unknownFinding(entry, id?.text, unknown))
   const uri = fieldText(entry, 'conn_uri')
   if (id === undefined || uri === undefined)
-    return refuse(`its ${id === undefined ? 'conn_id' : 'conn_uri'} is no text`, 'write a text')
+    return refuse(`${id === undefined ? 'conn_id' : 'conn_uri'} must be a string`, 'write the value as a string')
   // This is the empty entry of the template, which has only an example in its conn_extra.
   if (id.text === '' && uri.text === '' && fields.size === 0) return undefined
-  if (id.text === '') return refuse('it has no conn_id; the Astro CLI skips it', 'give it an id, or remove it')
+  if (id.text === '')
+    return refuse('the connection has no conn_id, so the Astro CLI skips it', 'add a conn_id, or remove the connection')
   const port = portOf(fields.get('conn_port')?.text)
-  if (port === undefined) return refuse('its conn_port is no whole number', 'write the number, or leave it out')
+  if (port === undefined) return refuse('conn_port must be an integer', 'set conn_port to a port number, or remove it')
   const hasType = fields.has('conn_type')
   if (!hasType && uri.text === '') {
-    return refuse('it has neither conn_type nor conn_uri; the Astro CLI skips it', 'give it a conn_type')
+    return refuse('the connection has neither conn_type nor conn_uri, so the Astro CLI skips it', 'add a conn_type')
   }
   // The CLI takes a port of 0 for no port.
   const filled = [...fields.keys()].filter((name) => name !== 'conn_port' || port !== 0)
   if (!hasType && filled.length > 0) {
-    const text = `its conn_uri is passed over because ${filled.join(', ')} is filled, and it has no conn_type`
-    return refuse(text, 'write either all in conn_uri, or a conn_type and no conn_uri')
+    const text = `the connection has no conn_type, and its conn_uri is ignored because other fields are set (${filled.join(', ')})`
+    return refuse(text, 'put the whole connection in conn_uri, or add a conn_type and remove conn_uri')
   }
   const extra = extraOf(entry)
   const written = hasType ? fromFields(id.text, fields, port, extra) : fromUri(id.text, uri.text, extra)
   if (written.kind === 'refused') return refuse(written.text, written.hint, written.code)
   const notes = [...id.notes, ...(hasType ? [...fields.values()] : [uri]).flatMap((field) => field.notes)]
   if (hasType && uri.text !== '')
-    notes.push({ kind: 'dialect', text: 'its conn_uri is passed over, because other fields are filled' })
+    notes.push({ kind: 'dialect', text: 'conn_uri is ignored because other fields are set' })
   return {
     kind: 'connection',
     id: id.text,
@@ -130,7 +132,7 @@ function extraOf(entry: Entry): Extra {
     return { json: JSON.stringify(text), notes }
   }
   const text =
-    'its conn_extra is a mapping, of which the Astro CLI uses only a part, depending on its version; imported in full'
+    'conn_extra is a mapping: Plenum imports all of it, but the Astro CLI may use only part of it, depending on its version'
   return { json: compactJson(node, yamlPlain), notes: [{ kind: 'dialect', text }] }
 }
 
@@ -175,14 +177,13 @@ function unknownFinding(entry: Entry, id: string | undefined, keys: readonly str
   const known = keys.filter((key) => OTHER_NAMES[key] !== undefined)
   const names = known.map((key) => JSON.stringify(key))
   const others = keys.length - known.length
-  if (others > 0) names.push(others === 1 ? 'a key' : `${others} keys`)
+  if (others > 0) names.push(others === 1 ? 'an unknown key' : `${others} unknown keys`)
   const right = known.map((key) => OTHER_NAMES[key])
   return problem(entry, {
     severity: 'warning',
     code: 'import-settings-shape',
     id: id === '' ? undefined : id,
-    text: `the Astro CLI passes over ${names.join(', ')} of it`,
-    hint:
-      right.length === 0 ? 'remove it, or put it into conn_extra' : `the names that it reads are ${right.join(', ')}`,
+    text: `the Astro CLI ignores ${names.join(', ')} in this connection`,
+    hint: right.length === 0 ? 'remove unknown keys, or move them into conn_extra' : `use ${right.join(', ')} instead`,
   })
 }

@@ -19,8 +19,8 @@ export function originOf(entry: Entry): Origin {
   return { source: 'airflow-settings', where: placedAt(entry), place: { kind: 'file', file: entry.file.path } }
 }
 
-export function problem(entry: Entry, { severity = 'error', ...said }: EntryProblem): Finding {
-  return { severity, where: placedAt(entry), ...said }
+export function problem(entry: Entry, { severity = 'error', ...details }: EntryProblem): Finding {
+  return { severity, where: placedAt(entry), ...details }
 }
 
 export function fieldOf({ entries }: YamlMap, name: string): YamlItem | undefined {
@@ -56,7 +56,7 @@ function scalarText(node: YamlScalar, name: string): ScalarText {
     case 'nothing':
       return { text: '', notes: [] }
     case 'boolean': {
-      const text = `${name} is a boolean without quotes, of which the Astro CLI makes 1 or 0`
+      const text = `${name} is an unquoted boolean, which the Astro CLI converts to 1 or 0`
       return { text: scalar.value ? '1' : '0', notes: [{ kind: 'normalised', text }] }
     }
     case 'number':
@@ -64,7 +64,7 @@ function scalarText(node: YamlScalar, name: string): ScalarText {
         ? { text: scalar.text, notes: sameNumber(written, scalar.text, name) }
         : inexact(written, name)
     case 'time': {
-      const text = `${name} is a date without quotes, for which the Astro CLI refuses the file; imported as it is written`
+      const text = `${name} is an unquoted date, which makes the Astro CLI reject the file (imported as written)`
       return { text: written, notes: [{ kind: 'dialect', text }] }
     }
     case 'text':
@@ -74,11 +74,11 @@ function scalarText(node: YamlScalar, name: string): ScalarText {
 
 function sameNumber(written: string, text: string, name: string): Note[] {
   if (written === text) return []
-  return [{ kind: 'normalised', text: `${name} is a number without quotes, which the Astro CLI writes in another way` }]
+  return [{ kind: 'normalised', text: `${name} is an unquoted number, which the Astro CLI reformats` }]
 }
 
 function inexact(written: string, name: string): ScalarText {
-  const text = `${name} is a number without quotes, of which the Astro CLI loses digits; imported as it is written`
+  const text = `${name} is an unquoted number that loses precision in the Astro CLI (imported as written)`
   return { text: written, notes: [{ kind: 'dialect', text }] }
 }
 
@@ -86,6 +86,9 @@ function inexact(written: string, name: string): ScalarText {
 function quoteNotes(text: string, name: string): Note[] {
   if (!text.includes("'")) return []
   return [
-    { kind: 'dialect', text: `${name} holds a single quote, which the Astro CLI breaks; imported as it is written` },
+    {
+      kind: 'dialect',
+      text: `${name} contains a single quote, which the Astro CLI does not handle correctly (imported as written)`,
+    },
   ]
 }

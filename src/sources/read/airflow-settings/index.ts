@@ -28,21 +28,21 @@ function readFile(written: TextFile): FileContent {
     ...readList(file, airflow, { name: 'variables', id: 'variable_name', read: readVariable }, findings),
   ]
   const pools = itemsOf(file, airflow, 'pools', findings).filter(({ node }) => isFilled(node)).length
-  return { found, findings, facts: pools === 0 ? [] : [`${plural(pools, 'pool')} of ${file.shown}, left out`] }
+  return { found, findings, facts: pools === 0 ? [] : [`${plural(pools, 'pool')} skipped in ${file.shown}`] }
 }
 
 function airflowOf(file: YamlFile, findings: Finding[]): YamlMap | undefined {
   const [document, second] = file.documents
   if (second !== undefined) {
-    const text = 'it has several YAML documents; only the first is read, by the Astro CLI too'
-    findings.push({ ...shapeFinding(`${file.shown}:1:1`, text, 'put all into one document'), severity: 'warning' })
+    const text = 'the file has several YAML documents, but Plenum and the Astro CLI only read the first'
+    findings.push({ ...shapeFinding(`${file.shown}:1:1`, text, 'merge the documents into one'), severity: 'warning' })
   }
   if (document === undefined || !isFilled(document)) return undefined
   const airflow = document.kind === 'map' ? fieldOf(document, 'airflow') : undefined
   if (airflow?.node.kind === 'map') return airflow.node
   if (airflow !== undefined && !isFilled(airflow.node)) return undefined
-  const text = 'it has no mapping "airflow" at its top, which is where the Astro CLI looks'
-  findings.push(shapeFinding(`${file.shown}:1:1`, text, 'is it an airflow_settings.yaml?'))
+  const text = 'the file has no top-level "airflow" mapping, which the Astro CLI requires'
+  findings.push(shapeFinding(`${file.shown}:1:1`, text, 'check that the file is an Astro CLI airflow_settings.yaml'))
   return undefined
 }
 
@@ -64,7 +64,11 @@ function readList(file: YamlFile, airflow: YamlMap, { name, id, read }: List, fi
     if (node.kind !== 'map') {
       const where = placedAt({ file, span })
       findings.push(
-        shapeFinding(where, `an entry of ${name} is no mapping`, `write "${id}:" and the other fields below each "-"`),
+        shapeFinding(
+          where,
+          `an entry in "${name}" is not a mapping`,
+          `write each entry as "- ${id}: …", followed by its other fields`,
+        ),
       )
       continue
     }
@@ -81,7 +85,7 @@ function readList(file: YamlFile, airflow: YamlMap, { name, id, read }: List, fi
 
 function withEarlier(found: FoundEntry, earlier: FoundEntry | undefined): FoundEntry {
   if (earlier === undefined) return found
-  const text = `it is also at ${earlier.origin.where}; the last one wins`
+  const text = `also defined at ${earlier.origin.where} (the last definition is used)`
   return { ...found, notes: [{ kind: 'dialect', text }, ...found.notes] }
 }
 
@@ -96,7 +100,7 @@ function itemsOf(file: YamlFile, airflow: YamlMap, name: string, findings: Findi
       return [item]
     case 'scalar': {
       const where = placedAt({ file, span: item.span })
-      findings.push(shapeFinding(where, `"${name}" is no list`, 'begin each entry with "-"'))
+      findings.push(shapeFinding(where, `"${name}" must be a list`, 'start each entry with "-"'))
       return []
     }
   }
