@@ -1,9 +1,9 @@
 /**
- * The structure of plenum.yaml, with the description that editors show for each key. This one definition checks the
- * file (`explain.ts` puts its errors into words) and gives the JSON Schema (`json-schema.ts`).
+ * The schema of plenum.yaml, including the description that editors show for each key. It is used both to validate the
+ * file (`explain.ts` turns the errors into messages) and to generate the JSON Schema (`json-schema.ts`).
  *
- * It covers the structure only. Ids, paths, addresses and everything that concerns two places of the file are checked
- * by the rules (`rules/`).
+ * The schema only covers structure. Ids, paths, addresses and constraints that span several keys are checked in
+ * `rules/`.
  */
 import { z } from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
@@ -18,7 +18,7 @@ import { isRotationRule, ROTATE } from './rotation-rule.ts'
 import { ALLOW, ALLOW_KEYS, SHARING, TEAMS, VAULT_NAME } from './teams-schema.ts'
 import type { WrittenHub, WrittenVaultTarget } from './written.ts'
 
-/** How long a generated value may be, both ends included. */
+/** The minimum and maximum length of a generated value, inclusive. */
 export const LENGTH_RANGE = { least: 8, most: 1024 } as const
 export const DEFAULT_LENGTH: number = DEFAULT_RECIPE.length
 export const VAULT_DEFAULTS: WrittenHub['vault'] = {
@@ -27,11 +27,14 @@ export const VAULT_DEFAULTS: WrittenHub['vault'] = {
   variables: 'airflow/variables',
   projects: 'projects',
 }
-/** The form of an environment variable's name. */
+/** Matches a valid environment variable name. */
 export const ENV_NAME: RegExp = /^[A-Za-z_][A-Za-z0-9_]*$/
 
 const nonEmpty = z.string().min(1)
-/** Lets editors accept a number without quotes. Plenum itself gets a text, because `text-places.ts` makes one of it. */
+/**
+ * Lets editors accept an unquoted number. Plenum itself always sees a string, because `text-places.ts` converts the
+ * number.
+ */
 const TEXT_OR_NUMBER = { type: ['string', 'number'] } as const
 
 const env = z.strictObject({ env: z.string().regex(ENV_NAME) }).meta({
@@ -67,8 +70,8 @@ const file = z
     examples: [{ file: './key.pem' }, { file: { path: './keytab', encoding: 'base64' } }],
   })
 /**
- * The short form of a file with its encoding. It is for places where a mapping with several keys cannot be the value
- * itself.
+ * The shorthand `{ file: …, encoding: … }`. It is only allowed where a mapping with several keys cannot be a literal
+ * value.
  */
 const shortFile = z.strictObject({ file: nonEmpty, ...fileForm }).meta({
   id: 'fileWithEncoding',
@@ -100,12 +103,10 @@ const generate = z
     description: 'Generates a random value if Vault does not have one yet. An existing value is never replaced.',
     examples: [{ generate: {} }, { generate: { length: 40, alphabet: 'hex' } }],
   })
-const prompt = z
-  .strictObject({ prompt: nonEmpty })
-  .meta({
-    description:
-      'Prompts for the value in the terminal, using this question, if Vault does not have a value yet. An existing value is never replaced.',
-  })
+const prompt = z.strictObject({ prompt: nonEmpty }).meta({
+  description:
+    'Prompts for the value in the terminal, using this question, if Vault does not have a value yet. An existing value is never replaced.',
+})
 const vault = z
   .strictObject({
     vault: z.strictObject({
@@ -126,7 +127,9 @@ const text = z.union([
 ])
 const textOf = (description: string): typeof text => text.meta({ description })
 
-/** Any JSON; `document.ts` lets nothing else through. `readValue` decides what it means. */
+/**
+ * Accepts any JSON value (`document.ts` has already rejected everything else). `readValue` interprets the value later.
+ */
 const anything = z.unknown() as z.ZodType<Json>
 const literal = z.strictObject({ literal: anything }).meta({
   description:
@@ -134,12 +137,9 @@ const literal = z.strictObject({ literal: anything }).meta({
 })
 const anyValue = z.union([z.string(), z.number(), z.boolean(), ...anywhere, literal, anything])
 
-const external = z
-  .literal(true)
-  .meta({
-    description:
-      'The value is not managed by plenum.yaml. The entry must exist in Vault, and Plenum never modifies it.',
-  })
+const external = z.literal(true).meta({
+  description: 'The value is not managed by plenum.yaml. The entry must exist in Vault, and Plenum never modifies it.',
+})
 
 const connection = z
   .strictObject({
@@ -285,23 +285,18 @@ const vaultTarget = z
     pipeline: PIPELINE.optional().meta({
       description: 'The CI pipeline that logs in with its own token and applies plenum.yaml. Written by `plenum ci`.',
     }),
-    team_pipelines: z
-      .record(z.string(), PIPELINE)
-      .optional()
-      .meta({
-        description: "Each project's CI pipeline, in the same format as pipeline. For use with `teams: apart`.",
-      }),
+    team_pipelines: z.record(z.string(), PIPELINE).optional().meta({
+      description: "Each project's CI pipeline, in the same format as pipeline. For use with `teams: apart`.",
+    }),
   })
   .meta({ description: 'An existing Vault or OpenBao server.' })
 
 const environment = z
   .strictObject({
-    vault: z
-      .union([z.literal('embedded'), vaultTarget])
-      .meta({
-        description:
-          'Either embedded (the server that `plenum up` starts) or the connection settings for an existing Vault.',
-      }),
+    vault: z.union([z.literal('embedded'), vaultTarget]).meta({
+      description:
+        'Either embedded (the server that `plenum up` starts) or the connection settings for an existing Vault.',
+    }),
     listen: nonEmpty.optional().meta({
       description:
         "Additional address on which the embedded server accepts TLS connections from containers: Docker's bridge address and a port.",
@@ -399,7 +394,10 @@ const hub = z
   })
   .meta({ title: 'plenum.yaml', description: 'An Airflow hub and its secrets.' })
 
-/** `project-files.ts` puts what a project's own file has in the place of `file`, so this form never has that key. */
+/**
+ * The schema of plenum.yaml after `project-files.ts` has inlined the project files, so projects never have a `file`
+ * key.
+ */
 export const WRITTEN_HUB: z.ZodType<WrittenHub> = hub
 
 const projectFile = z
@@ -414,7 +412,10 @@ const projectFile = z
   })
   .meta({ description: 'A project that is declared in a separate file.' })
 
-/** What editors check: plenum.yaml as people write it, and the file of a project. */
+/**
+ * The schemas that editors validate against: `EDITED_HUB` for plenum.yaml as users write it, and `EDITED_PROJECT` for a
+ * project file.
+ */
 export const EDITED_HUB: z.ZodType = hub
   .extend({
     projects: z.record(z.string(), z.union([project, projectFile])).meta(hub.shape.projects.meta() ?? {}),
@@ -428,7 +429,9 @@ export const EDITED_PROJECT: z.ZodType = project.omit({ vault_name: true, allow:
 
 export const VAULT_TARGET: z.ZodType<WrittenVaultTarget> = vaultTarget
 
-/** The kinds of mappings in plenum.yaml. `KNOWN_KEYS` has the keys of each, to suggest the right one. */
+/**
+ * The kinds of mapping in plenum.yaml. `KNOWN_KEYS` lists the valid keys of each kind, for "did you mean" suggestions.
+ */
 export type MappingKind =
   | 'hub'
   | 'airflow'

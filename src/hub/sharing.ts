@@ -1,8 +1,9 @@
 /**
- * Reads `shared` and `share_with` of a connection or variable. Pure.
+ * Parses the `shared` and `share_with` keys of a connection or variable. Pure.
  *
- * A variable may be any mapping, also one with these keys. So they share it only in a hub that has the key `teams`, and
- * only beside one other key that says what its value is.
+ * A variable's value can be any mapping, including one that has these keys. For variables, they are therefore treated
+ * as sharing settings only if plenum.yaml sets `teams` and the mapping has exactly one other key, which specifies the
+ * value.
  */
 import { z } from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
@@ -31,7 +32,7 @@ export function sharingOf(
 }
 
 interface SharedVariable {
-  /** The variable as it would be written if it were not shared, and where that stands. */
+  /** The variable without its sharing keys. `at` is its path in the document. */
   readonly value: Json
   readonly at: DocPath
   readonly sharing: Sharing

@@ -1,6 +1,6 @@
 /**
- * Explains the error codes of the YAML library in Plenum's own words. The library's messages are not used, because they
- * may quote the file.
+ * Maps the YAML library's error codes to Plenum's messages. The library's own messages are not used because they may
+ * quote the file.
  */
 import type { ErrorCode } from 'yaml'
 import type { Complaint } from './messages.ts'

@@ -1,4 +1,4 @@
-/** The parts of the schema that keep teams apart. */
+/** The parts of the plenum.yaml schema that configure team isolation. */
 import { z } from 'zod'
 import type { AllowList } from './hub.ts'
 import type { WrittenHub } from './written.ts'
@@ -42,12 +42,9 @@ export const SHARING: {
   readonly shared: z.ZodOptional<z.ZodBoolean>
   readonly share_with: z.ZodOptional<z.ZodArray<z.ZodString>>
 } = {
-  shared: z
-    .boolean()
-    .optional()
-    .meta({
-      description: "Lets every project's tasks and the API server read this entry. For use with `teams: apart`.",
-    }),
+  shared: z.boolean().optional().meta({
+    description: "Lets every project's tasks and the API server read this entry. For use with `teams: apart`.",
+  }),
   share_with: z
     .array(z.string().min(1))
     .optional()

@@ -1,10 +1,10 @@
 /**
- * Reads one value of plenum.yaml: a reference such as `{ env: NAME }`, which says where the value comes from, or a
- * literal. This is the only place that tells the two apart.
+ * Parses a single value in plenum.yaml, which is either a literal or a reference such as `{ env: NAME }` that specifies
+ * where the value comes from. No other module distinguishes between the two.
  *
- * In `extra` and in variables any JSON may stand, so there a mapping is a reference only when its single key is a kind
- * of reference. `{ literal: … }` says that the value in it is neither a reference nor a secret. Everywhere else a
- * mapping has to be a reference, or `{ literal: … }` in the place of a text.
+ * `extra` and variables accept any JSON, so in those a mapping is a reference only if its single key is a reference
+ * kind. `{ literal: … }` marks its content as neither a reference nor a secret. Everywhere else, a mapping must be a
+ * reference, or `{ literal: … }` where a string is expected.
  */
 import { resolve } from 'node:path'
 import type { Json } from '../base/sensitive/index.ts'
@@ -19,8 +19,8 @@ type ReferenceKind = Exclude<Reference['kind'], 'literal'>
 export const REFERENCE_KINDS: readonly ReferenceKind[] = ['env', 'file', 'generate', 'prompt', 'vault']
 
 /**
- * What a value is for, which decides the references that are allowed. `json`: any literal is allowed as well.
- * `credential`: only what can be read before Vault can be reached; a connection's `uri` has the same limits.
+ * The context of a value, which determines the allowed references. `json` also allows any literal. `credential` only
+ * allows references that can be resolved without Vault, and also applies to a connection's `uri`.
  */
 export type ValuePlace = 'text' | 'port' | 'json' | 'credential'
 
@@ -35,14 +35,16 @@ export type Mapping = { readonly [key: string]: Json }
 
 type ValueReading =
   | { readonly kind: 'reference'; readonly reference: Reference }
-  /** `isSaid`: written as `{ literal: … }`, which says that the value is neither a reference nor a secret. */
+  /**
+   * `isSaid` is set if the value was written as `{ literal: … }`, which marks it as neither a reference nor a secret.
+   */
   | { readonly kind: 'literal'; readonly value: Json; readonly isSaid?: true }
-  /** Only for `json`: a mapping that is no reference itself, but may have some in it. */
+  /** A mapping that is not a reference but may contain references. Only returned in the `json` context. */
   | { readonly kind: 'mapping'; readonly value: Mapping }
-  /** `below`: the part of the value that is wrong. */
+  /** An invalid value. `below` is the path of the invalid part within the value. */
   | { readonly kind: 'wrong'; readonly below: DocPath; readonly complaint: Complaint }
 
-/** Relative file names begin at `folder`. */
+/** Parses a value as a reference or a literal. Relative file paths are resolved from `folder`. */
 export function readValue(raw: Json, place: ValuePlace, folder: string): ValueReading {
   if (!isMapping(raw)) return Array.isArray(raw) ? readList(raw) : { kind: 'literal', value: raw }
   const keys = Object.keys(raw)
@@ -66,14 +68,14 @@ export function readValue(raw: Json, place: ValuePlace, folder: string): ValueRe
   if (!ALLOWED[place].includes(kind)) {
     return wrong([], `${kind} references are not allowed here`, `use ${ALLOWED[place].join(' or ')}`)
   }
-  // This is the short form of a file with its encoding: no other reference may have several keys.
+  // At this point, several keys can only be the shorthand `{ file: …, encoding: … }`.
   if (keys.length > 1) return readFile(raw['file'] ?? null, raw, [], folder)
   return READERS[kind](raw[kind] ?? null, folder, literalHint(place))
 }
 
 /**
- * Whether a mapping looks like the short form `{ file: …, encoding: … }`. Where any JSON may stand it is the value
- * itself, although its author most often meant the file.
+ * Checks whether a mapping looks like the shorthand `{ file: …, encoding: … }`. Where any JSON is allowed, such a
+ * mapping is treated as a literal value, although the author usually meant a file reference.
  */
 export function isFileInShort(mapping: Mapping): boolean {
   const { file, encoding, newline, ...rest } = mapping
@@ -85,7 +87,9 @@ export function isMapping(value: Json | undefined): value is Mapping {
   return value !== null && typeof value === 'object' && !Array.isArray(value)
 }
 
-/** A copy of `plain` in which the keys lead to `value`. Undefined removes the last key. */
+/**
+ * Returns a copy of `plain` with `value` set at the given key path. If `value` is undefined, the last key is removed.
+ */
 export function withValue(
   plain: Json | undefined,
   [key = '', ...rest]: readonly string[],
@@ -107,7 +111,10 @@ export function valueAt(plain: Json | undefined, path: DocPath): Json | undefine
   return value
 }
 
-/** The path to a mapping inside of a literal that looks like a reference, although none is followed there. */
+/**
+ * Returns the path of the first mapping in a literal that looks like a reference. References inside literals are not
+ * resolved.
+ */
 export function findReference(value: Json): DocPath | undefined {
   if (Array.isArray(value)) return findBelow(value.map((item: Json, index) => [index, item] as const))
   if (!isMapping(value)) return undefined
@@ -214,7 +221,10 @@ const READERS: Readonly<Record<ReferenceKind, ValueReader>> = {
 
 const FILE_FORM: readonly string[] = ['encoding', 'newline']
 
-/** `form` has `encoding` and `newline`. `below` is the path to `form` inside of the reference, for messages. */
+/**
+ * Parses a file reference. `form` contains `encoding` and `newline`, and `below` is the path of `form` within the
+ * reference, for error messages.
+ */
 function readFile(path: Json, form: Mapping, below: DocPath, folder: string, hint?: string): ValueReading {
   const { encoding, newline } = form
   if (typeof path !== 'string' || path === '') return wrong(['file'], 'file must be a file path', hint)
@@ -240,11 +250,14 @@ function unknownKind(keys: readonly string[], place: ValuePlace): ValueReading {
     return wrong([key], 'external applies to a whole connection, variable or secret, not to a single field')
   }
   if (key === 'literal') return wrong([key], 'literal is not allowed here: write the value directly')
-  // The key is not named: in the place of a reference it may be the secret itself.
+  // Do not include the key in the message: the user may have written the secret itself instead of a reference.
   return wrong([], `unknown kind of reference: expected one of ${kinds}`, didYouMean(key, ALLOWED[place]))
 }
 
-/** Where any JSON may be written, a misspelled keyword is data. This finds one by the value that follows it. */
+/**
+ * Returns the keyword that the mapping's key probably misspells, based on the key's value. Where any JSON is allowed, a
+ * misspelled keyword would otherwise be silently stored as data.
+ */
 export function misspelledKeyword(mapping: Mapping): string | undefined {
   const [only, ...more] = Object.entries(mapping).filter(([key]) => key !== 'value')
   if (only === undefined || more.length > 0) return undefined

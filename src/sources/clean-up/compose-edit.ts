@@ -1,12 +1,12 @@
 /**
- * Removes environment variables from the text of a compose file, or puts a comment in their place. Pure.
+ * Removes environment variables from a compose file, or replaces them with a comment. Pure.
  *
- * An entry is found by its name and lines, and is edited once, even if several services use it through a YAML anchor.
- * An anchored value in an `x-…` block is removed with the last entry that uses it. A mapping that loses all its entries
- * becomes `{}`, and a list `[]`, because compose refuses an empty `environment:`.
+ * An entry is identified by its name and line range, and is edited only once even if several services use it through a
+ * YAML anchor. An anchored value in an `x-…` block is removed together with the last entry that uses it. An emptied
+ * mapping becomes `{}` and an emptied list becomes `[]`, because compose rejects an empty `environment:`.
  *
- * Invariant: read again, the edited file says what it said before, without the removed entries. Where it would not,
- * nothing is edited and every name is kept.
+ * Invariant: the edited file must parse to the original data minus the removed entries. Otherwise nothing is edited and
+ * every variable is kept.
  */
 import { isAlias, isMap, isScalar, isSeq } from 'yaml'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -17,12 +17,15 @@ import { lastAtMost, movedComment, onOneLine, type TextEdit, type TextMode } fro
 import { groupBy } from '../../base/collections/groups.ts'
 
 export interface PlacedTarget extends Target {
-  /** From 1, both included. */
+  /** `line` and `lastLine` are 1-based and inclusive. */
   readonly line: number
   readonly lastLine: number
 }
 
-/** `hasComments`: false for a compose file in JSON, from which names can only be removed. */
+/**
+ * Returns the edits that remove `targets` from a compose file. Pass `hasComments: false` for JSON files, which cannot
+ * contain replacement comments.
+ */
 export function editCompose(
   text: string,
   targets: readonly PlacedTarget[],
@@ -47,8 +50,8 @@ export function editCompose(
   }
   kept.push(...keepAnchors(found, toRemove))
   const notes = takeAnchors(found, toRemove, lineOf)
-  // When an entry is removed, blank lines after it may become part of a block scalar above it. A comment in its place
-  // prevents that.
+  // Removing an entry can make the blank lines after it part of a preceding block scalar. Falling back to a replacement
+  // comment prevents that.
   const modes: readonly TextMode[] = hasComments ? [mode, 'comment'] : ['remove']
   for (const one of modes) {
     const edits = editsOf(text, found, toRemove, one)
@@ -67,14 +70,17 @@ function keepAll(targets: readonly Target[], why: string): TextRemovals {
 }
 
 /**
- * All entries of this name in the same collection. They are removed together: an earlier one that was overridden would
- * take effect if it stayed.
+ * Returns all entries with the same name in the same collection. They must be removed together, or an earlier,
+ * overridden entry would take effect.
  */
 function sameNamed({ items }: ComposeItems, { collection, name }: Item): Item[] {
   return items.filter((other) => other.collection === collection && other.name === name)
 }
 
-/** Keeps each entry whose value a remaining entry uses through an alias. */
+/**
+ * Cancels the removal of each entry whose value a remaining entry uses through an alias. Returns the entries that are
+ * kept.
+ */
 function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target>): Kept[] {
   const kept: Kept[] = []
   for (let before = -1; before !== kept.length; ) {
@@ -93,8 +99,8 @@ function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target
 }
 
 /**
- * Adds to `going` the anchored values of `x-…` blocks that nothing else uses. Returns a note for each anchored value
- * that stays.
+ * Adds to `toRemove` each anchored value in an `x-…` block that would become unused. Returns a note for each anchored
+ * value that remains.
  */
 function takeAnchors({ uses }: ComposeItems, toRemove: Map<Item, Target>, lineOf: (at: number) => number): string[] {
   const notes: string[] = []
@@ -117,7 +123,10 @@ function isGoing(toRemove: ReadonlyMap<Item, Target>, offset: number): boolean {
   return [...toRemove.keys()].some(({ start, end }) => offset >= start && offset < end)
 }
 
-/** Undefined when a collection loses all its entries and there is no place to write `{}` or `[]`. */
+/**
+ * Builds the edits that remove the entries. Returns undefined if a collection would become empty and `{}` or `[]`
+ * cannot be written for it.
+ */
 function editsOf(
   text: string,
   { emptyAt }: ComposeItems,
@@ -152,7 +161,7 @@ function blockEdit(text: string, item: Item, { path }: Target, mode: TextMode): 
   return { name, start, end: end - newline.length, text: comment, minus, plus: [`${indent}${comment}`] }
 }
 
-/** The item as it is shown, with its value hidden. */
+/** Formats an item for a diff, with its value hidden. */
 function shownItem({ form, name, value, alias }: Item): string {
   const isBare = value === undefined && alias === undefined
   if (form === 'map') return `${onOneLine(name)}:${isBare ? '' : ' …'}`
@@ -172,9 +181,7 @@ function isSafe(before: ComposeItems, toRemove: ReadonlyMap<Item, Target>, after
   return shape(before.document.contents, gone) === shape(again.document.contents, new Set())
 }
 
-/**
- * Everything that a document says without the nodes in `gone`, as text that can be compared. Aliases are not resolved.
- */
+/** Serializes a YAML node for comparison, omitting the nodes in `gone`. Aliases are not resolved. */
 function shape(node: unknown, gone: ReadonlySet<unknown>): string {
   if (isAlias(node)) return `*${JSON.stringify(node.source)}`
   const anchor = isMap(node) || isSeq(node) || isScalar(node) ? `&${JSON.stringify(node.anchor ?? '')} ` : ''
@@ -195,7 +202,7 @@ function valuesOf(items: Iterable<Item>): Map<string, Sensitive<string>> {
   return new Map([...items].flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])))
 }
 
-/** Returns a function that finds the line (from 1) of an offset in the text. */
+/** Returns a function that converts an offset in `text` to a 1-based line number. */
 export function lineCounter(text: string): (at: number) => number {
   const starts = [0, ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1)]
   return (at) => lastAtMost(starts, at) + 1

@@ -1,11 +1,11 @@
 /**
- * Removes variables from the text of a `.env` file, or puts a comment in their place. Pure.
+ * Removes variables from a `.env` file, or replaces them with a comment. Pure.
  *
- * All assignments of a variable are removed, because an earlier one that was overridden would take effect if it stayed.
- * A variable is kept when a remaining line uses it as `${NAME}`, or when another file needs it.
+ * Every assignment of a variable is removed, since an earlier, overridden one would otherwise take effect. A variable
+ * is kept if a remaining line uses it as `${NAME}` or another file needs it.
  *
- * Invariant: read again, the edited text gives every other variable the value that it had. Where it would not, nothing
- * is edited and every name is kept.
+ * Invariant: when the edited file is parsed again, every other variable must have its original value. Otherwise nothing
+ * is edited and every variable is kept.
  */
 import { parseDotenv } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -14,13 +14,13 @@ import { movedComment, onOneLine, type TextEdit, type TextMode } from './text-ed
 import { groupBy } from '../../base/collections/groups.ts'
 import { splice } from '../../base/text/edit.ts'
 
-/** A variable to remove, and the path in Vault at which its value is now. */
+/** A variable to remove, and the Vault path where its value is now stored. */
 export interface Target {
   readonly name: string
   readonly path: string
 }
 
-/** A name that stays, and why. */
+/** A variable that is not removed, with the reason in `text`. */
 export interface Kept {
   readonly name: string
   readonly text: string
@@ -29,13 +29,16 @@ export interface Kept {
 export interface TextRemovals {
   readonly edits: readonly TextEdit[]
   readonly kept: readonly Kept[]
-  /** Remarks about what was taken out. */
+  /** Notes about the removals, for the user. */
   readonly notes: readonly string[]
-  /** The values that were taken out, to find copies of them. */
+  /** The removed values by name, used to search for leftover copies. */
   readonly values: ReadonlyMap<string, Sensitive<string>>
 }
 
-/** `needed`: names that other files use, each with the name of such a file. */
+/**
+ * Returns the edits that remove `targets` from a `.env` file. `needed` maps each variable that another file uses to
+ * that file's name.
+ */
 export function editDotenv(
   text: string,
   targets: readonly Target[],
@@ -74,8 +77,8 @@ export function editDotenv(
 }
 
 /**
- * The names that the texts use as `${NAME}` or `$NAME`. Both count, as the program that reads the file may expand
- * either.
+ * Returns the variable names that `texts` refer to as `${NAME}` or `$NAME`. Both forms count, because the program that
+ * reads the file may expand either.
  */
 export function mentions(texts: readonly string[]): Set<string> {
   const names = texts.flatMap((text) => [

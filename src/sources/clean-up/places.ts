@@ -1,12 +1,13 @@
 /**
- * Decides who cleans up a place in a file: an editor of this folder, or a person, who then gets an instruction. Pure.
+ * Decides whether a location in a file is cleaned up automatically, and provides instructions for those that must be
+ * cleaned up manually. Pure.
  */
 import { kindOf } from '../read/compose/file-kind.ts'
 import type { Origin, SourceKind } from '../read/found.ts'
 
 export type Editor = 'dotenv' | 'compose' | 'values'
 
-/** Which editor handles the file. Undefined: Plenum does not edit it. */
+/** Returns the editor that handles the origin's file, or undefined if Plenum does not edit the file. */
 export function editorOf({ source, place }: Origin): Editor | undefined {
   if (place.kind !== 'lines') return undefined
   if (source === 'env-file') return 'dotenv'
@@ -15,7 +16,7 @@ export function editorOf({ source, place }: Origin): Editor | undefined {
   return /\.(?:ya?ml|json)$/i.test(place.file) ? 'compose' : 'dotenv'
 }
 
-/** What a person has to do. */
+/** Returns the instructions for cleaning up an origin manually. */
 export function instruction({ source, place }: Origin): string {
   if (place.kind === 'lines' && source === 'compose' && kindOf(place.file) === 'dockerfile') {
     return 'remove the line, rebuild the image and rotate the secret: ENV and ARG values remain in every image that was already built'

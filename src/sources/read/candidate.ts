@@ -1,8 +1,8 @@
 /**
- * Judges one found object by itself: where it would go in Vault, or why it is left out. `select.ts` then compares the
- * objects that remain with each other.
+ * Evaluates each found entry on its own, to determine where it would be stored in Vault or why it is skipped.
+ * `select.ts` then compares the remaining entries with each other.
  *
- * Invariant: an object that is refused here also gives a finding, so that nobody overlooks it.
+ * Invariant: every rejected entry also produces a finding, so that it cannot be overlooked.
  */
 import {
   checkConnectionId,
@@ -28,22 +28,22 @@ import {
 } from './selection.ts'
 import type { Speller, Spelling } from './spelling.ts'
 
-/** The entry in Vault that a found object becomes, or of which it becomes a field. */
+/** The Vault entry that a found value is imported into, either as the whole entry or as one field. */
 export interface Target extends Pick<ImportedEntry, 'id' | 'project' | 'because' | 'reason'> {
-  /** Notes that say why its id is spelled like this. */
+  /** Notes that explain the spelling of the id. */
   readonly notes: readonly Note[]
 }
 
 export interface Candidate {
   readonly kind: EntryKind
   /**
-   * Where it goes. There are several targets where the id is needed in several spellings: each gets an entry with the
+   * The Vault entries to create. If the id is needed in several spellings, each spelling gets its own entry with the
    * same value.
    */
   readonly targets: readonly [Target, ...Target[]]
-  /** The field's name, where an environment variable becomes one field of the entry. */
+  /** The field name, if an environment variable is imported as one field of the entry. */
   readonly field: string | undefined
-  /** The data of the entry; for a field, `{"value": "<text>"}`. */
+  /** The entry's data. For a single field, `{"value": "<text>"}`. */
   readonly data: Sensitive<JsonObject>
   readonly found: FoundEntry
 }
@@ -60,7 +60,7 @@ export type Judgement =
   | { readonly kind: 'candidate'; readonly candidate: Candidate; readonly findings: readonly Finding[] }
   | Refusal
 
-/** The largest entry, in bytes. Vault's limit is 1 MiB, which includes what Vault adds itself. */
+/** The maximum entry size in bytes. Vault's limit is 1 MiB, including its own overhead. */
 export const MAX_BYTES = 1_000_000
 
 export type NameClassifier = (
@@ -78,7 +78,8 @@ export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
   const spellings = spellingsOf(found, options)
   if (!isAsked([found.id, ...spellings.map(({ id }) => id)], found.kind, options))
     return leave(found, 'not-asked', 'excluded by --only or --except', undefined)
-  // Before the class, because a reference such as `op://…` looks like configuration.
+  // Check for placeholders before classifying the name, because a reference such as `op://…` would be classified as
+  // configuration.
   const standIn = found.kind === 'name' && options.names === 'none' ? undefined : standInOf(found)
   if (standIn !== undefined) {
     const { text, hint } = notAValue(standIn)
@@ -124,7 +125,9 @@ export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
   return placed
 }
 
-/** Whether the user asked for this object. `names`: every name by which `--only` and `--except` may mean it. */
+/**
+ * Checks whether `--only` and `--except` select an entry. `names` lists every name that those options can match it by.
+ */
 export function isAsked(
   names: readonly string[],
   kind: FoundEntry['kind'],
@@ -155,7 +158,7 @@ export function tooLarge(found: FoundEntry): Refusal {
   )
 }
 
-/** Whether `only` has exactly this id, and not just a pattern for it. */
+/** Checks whether `only` lists this exact id, as opposed to a pattern that matches it. */
 function isNamed({ id, kind }: FoundEntry, only: readonly string[]): boolean {
   return only.some((pattern) => isExact(pattern) && splitPattern(pattern).text === id && matches(pattern, id, kind))
 }
@@ -190,7 +193,10 @@ function place(found: FoundEntry, spellings: Spellings, options: JudgeOptions): 
   }
 }
 
-/** `<project>/<name>`: the source names the project, unless a rule of the call or the map says otherwise. */
+/**
+ * Assigns a service secret with the id `<project>/<name>`. The project comes from the id, unless a command-line rule or
+ * the map file overrides it.
+ */
 function placeSecret(found: FoundEntry, { assign }: JudgeOptions): Judgement {
   const slash = found.id.indexOf('/')
   const own = slash === -1 ? undefined : found.id.slice(0, slash)
@@ -234,7 +240,7 @@ function entryOf(
   const targetOf = ({ id, because }: Spelling): Target => {
     const known = declared.get(`${kind}:${id}`)
     const [asked, alias] = found.kind === 'name' ? [found.id, id] : [id, found.id]
-    // The name of an environment variable has the id in capitals, and so may a rule.
+    // Environment variable names contain the id in upper case, so let rules match that spelling too.
     const aliases = found.environmentName === undefined ? [alias] : [alias, id.toUpperCase()]
     const home =
       known === undefined
@@ -270,7 +276,7 @@ function reasonOf(assignment: Assignment): string {
   }
 }
 
-/** An id that plenum.yaml cannot hold, because JavaScript gives this key of an object a special meaning. */
+/** This id is not allowed in plenum.yaml, because it has a special meaning as a JavaScript object key. */
 const PROTO = '__proto__'
 
 function secretFinding(name: string): IdFinding | undefined {

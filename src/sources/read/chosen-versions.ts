@@ -1,6 +1,6 @@
 /**
- * Chooses the versions of Airflow and of its HashiCorp provider for a new plenum.yaml, from what the sources say. Where
- * the sources do not settle the version of Airflow, or contradict each other, `doubts` says so. Pure.
+ * Chooses the versions of Airflow and its HashiCorp provider for a new plenum.yaml, based on the versions detected in
+ * the sources. If the Airflow version is uncertain or the sources conflict, a warning is added to `doubts`. Pure.
  */
 import { briefVersion, shippedProvider } from '../../airflow/index.ts'
 import type { DetectedVersion } from './found.ts'
@@ -8,13 +8,13 @@ import type { DetectedVersion } from './found.ts'
 export interface ChosenVersions {
   readonly airflow: string
   readonly provider: string
-  /** The source of each version. Undefined if it is assumed or given. */
+  /** Where each version was detected. Undefined if the version was assumed or specified by the user. */
   readonly sources: Readonly<Record<DetectedVersion['of'], string | undefined>>
-  /** What is uncertain about the two versions, and how to settle it. */
+  /** Warnings about uncertain versions, each with a hint on how to resolve it. */
   readonly doubts: readonly { readonly text: string; readonly hint: string }[]
 }
 
-/** The Airflow that is assumed where no source names one. */
+/** The Airflow version to assume if no source specifies one. */
 const NEWEST = '3.3'
 
 const NAMES = { airflow: 'Airflow', provider: 'provider' } as const
@@ -23,7 +23,7 @@ const HINTS = {
   provider: 'check with `airflow providers list`, then pass --provider or correct airflow.provider in plenum.yaml',
 } as const
 
-/** Chooses the versions. `given` are those that the caller names; they win. Then the first source does. */
+/** Chooses the versions. Those in `given` take precedence, followed by the first source that specifies a version. */
 export function chooseVersions(
   detected: readonly DetectedVersion[],
   given: { readonly airflow: string | undefined; readonly provider: string | undefined },
@@ -59,7 +59,10 @@ interface Agreed {
 
 const NOTHING: Agreed = { versions: [], where: '', others: [] }
 
-/** Takes what the first source says. Later sources that fit make it more exact: `2.9`, then `2.9.3`, gives `2.9.3`. */
+/**
+ * Returns the versions from the first source, refined by later compatible sources: `2.9` followed by `2.9.3` gives
+ * `2.9.3`.
+ */
 function agreed(detected: readonly DetectedVersion[], of: DetectedVersion['of']): Agreed {
   const [first, ...rest] = detected.filter((one) => one.of === of && one.versions.length > 0)
   return first === undefined
@@ -74,8 +77,8 @@ function agreed(detected: readonly DetectedVersion[], of: DetectedVersion['of'])
 }
 
 /**
- * The more exact one of two versions. Undefined where they contradict each other: neither is a release of the other (as
- * `2.9.3` is of `2.9`), and Airflow does not read secrets alike in both.
+ * Returns the more precise of two versions, or undefined if they conflict. Versions are compatible if one is a release
+ * of the other (`2.9.3` and `2.9`), or if Airflow reads secrets the same way in both.
  */
 function moreExact(a: string, b: string, of: DetectedVersion['of']): string | undefined {
   if (a.startsWith(`${b}.`) || briefVersion(a, of) === briefVersion(b, of)) return a

@@ -1,4 +1,4 @@
-/** Why a read stays as it is, in words for the person who has to change it. */
+/** Messages that explain why a read was not edited, for the user who has to change it manually. */
 export const REASONS = {
   accepted: 'Not edited: a comment suppresses the finding for this read.',
   syntax: 'Not edited: the file has a syntax error.',

@@ -1,8 +1,8 @@
 /**
- * Turns a row of Airflow's database into a connection or variable in the form that Vault will hold, and decrypts it.
+ * Decrypts a row of Airflow's database and converts it to a connection or variable in the form that is stored in Vault.
  *
- * Invariant: each row is read by itself. One that cannot be read is a finding that names it and shows no piece of it.
- * The row's flags decide whether a value is encrypted, not how the value looks.
+ * Invariant: rows are read independently. An unreadable row becomes a finding that identifies the row but includes none
+ * of its values. Whether a value is encrypted is determined by the row's flags, not by how the value looks.
  */
 import { isEmptied, type RawRow } from '../../../airflow/db/index.ts'
 import { Fernet, FernetError, type JsonObject } from '../../../airflow/index.ts'
@@ -16,18 +16,18 @@ import { plural } from '../../../base/text/plural.ts'
 export type RowReading =
   | { readonly kind: 'found'; readonly found: FoundEntry }
   | { readonly kind: 'finding'; readonly finding: Finding }
-  /** `--finish` has emptied this row. */
+  /** The row was emptied by `--finish`. */
   | { readonly kind: 'blanked' }
 
 export interface RowReader {
-  /** A line for the report: `2 Fernet keys`. */
+  /** A description of the keys for the import report, such as `2 Fernet keys`. */
   readonly fact: string
   read(row: RawRow): RowReading
 }
 
 /**
- * @param keys The value of `[core] fernet_key`; `''`: Airflow encrypts nothing; undefined: not known.
- * @throws {ImportError} 'import-fernet-key', which says which of them is no key.
+ * @param keys The value of `[core] fernet_key`. Empty if Airflow does not use encryption, and undefined if unknown.
+ * @throws {ImportError} 'import-fernet-key' if a key is invalid. The message says which one.
  */
 export function createRowReader(keys: Sensitive<string> | undefined): RowReader {
   const cipher = cipherOf(keys)
@@ -48,7 +48,7 @@ export function createRowReader(keys: Sensitive<string> | undefined): RowReader 
   }
 }
 
-/** Ends the reading of one row. Never leaves this file. */
+/** Aborts reading the current row. Always caught within this file. */
 class RowProblem extends Error {
   override readonly name = 'RowProblem'
   readonly problem: Problem
@@ -114,7 +114,9 @@ function textIn({ columns }: RawRow, name: string): string | undefined {
   return value === undefined || value === null ? undefined : String(value)
 }
 
-/** The team's name, or else its id, which still says that the row belongs to a team. */
+/**
+ * Returns the team's name, or its id if the name is unavailable, so that the row is still known to belong to a team.
+ */
 function teamOf(row: RawRow): string | undefined {
   return row.team ?? textIn(row, 'team_name') ?? textIn(row, 'team_id')
 }
@@ -156,8 +158,8 @@ function extraOf(text: string | undefined): Json | undefined {
 }
 
 /**
- * The clear text of a column; undefined for null. Empty text in a connection is never decrypted. In a variable that is
- * marked as encrypted it is, and that fails, as it does in Airflow.
+ * Returns a column's plaintext, or undefined if it is null. An empty string in a connection is never decrypted. An
+ * empty variable that is flagged as encrypted fails to decrypt, as it does in Airflow.
  */
 function decrypted(row: RawRow, column: string, flag: string, cipher: Cipher): string | undefined {
   const value = textIn(row, column)

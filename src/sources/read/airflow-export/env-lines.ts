@@ -1,9 +1,9 @@
 /**
- * Reads an export in `.env` format: lines of `id=value`, without quotes, prefixes or continuation; `#` begins a
- * comment. It is a format of Airflow's own, not that of `.env` files for shells and Docker.
+ * Reads an export in Airflow's `.env` format: `id=value` lines with no quotes, prefixes or continuation lines, and `#`
+ * for comments. This differs from the `.env` format that shells and Docker use.
  *
- * Invariant: each id comes out once, with the last of its values. Every other line is a finding with its number, which
- * never quotes the line: it may be a piece of a value that somebody broke into several lines.
+ * Invariant: each id is returned once, with its last value. Every invalid line becomes a finding with its line number.
+ * Findings never quote the line, because it may be a fragment of a value that was split across lines.
  */
 import type { Finding, Origin } from '../found.ts'
 import type { DecodedText, TextFile } from '../text-files.ts'

@@ -13,7 +13,7 @@ import { readEnvLines } from './env-lines.ts'
 import { formatOf } from './format.ts'
 import { pythonPlain } from './python-plain.ts'
 
-/** Undefined, with findings, where the file is no export. */
+/** Parses a file into entries. If the file is not an export, adds findings and returns undefined. */
 export function readEntries(file: TextFile, findings: Finding[]): Entries | undefined {
   const { shown, path } = file
   const decoded = decodeText(file)
@@ -54,7 +54,10 @@ interface Tree {
   readonly node: YamlNode
 }
 
-/** Parses the file. Text that begins like JSON may still be YAML, if the file has the name of one. */
+/**
+ * Parses the file. Content that starts like JSON but is not valid JSON is parsed as YAML if the file has a YAML
+ * extension.
+ */
 function treeOf(shown: string, text: string, format: 'json' | 'yaml', findings: Finding[]): Tree | undefined {
   if (format === 'json') {
     const own: Finding[] = []
@@ -77,7 +80,7 @@ function treeOf(shown: string, text: string, format: 'json' | 'yaml', findings: 
   return undefined
 }
 
-/** What is marked as text (`!!str 012`) is text, without quotes too. */
+/** Marks scalars tagged as strings (`!!str 012`) as quoted, so that they are not interpreted as another type. */
 function explicit(node: YamlNode): YamlNode {
   switch (node.kind) {
     case 'scalar':

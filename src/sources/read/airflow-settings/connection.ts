@@ -1,10 +1,10 @@
 /**
- * Reads one entry of `connections` in `airflow_settings.yaml`, as `astro dev start` creates it with `airflow
- * connections add`: from its fields, or from its URI where no field but the extra is filled. An extra beside a URI
- * replaces the URI's.
+ * Reads one entry of `connections` in `airflow_settings.yaml`, the way `astro dev start` passes it to `airflow
+ * connections add`. The connection is built from its fields, or from its URI if no field other than the extra is set.
+ * An extra specified together with a URI replaces the URI's extra.
  *
- * An extra that is a mapping is imported in full. The CLI passes on less of it, depending on its version: only the
- * texts, with keys in lower case, or nothing.
+ * An extra written as a mapping is imported in full. Depending on its version, the Astro CLI passes on only the string
+ * values (with lowercased keys) or nothing at all.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { findStandIn } from '../../../airflow/detect/index.ts'
@@ -22,9 +22,7 @@ import {
 } from '../written-connection.ts'
 import { type Entry, fieldOf, fieldText, isFilled, originOf, problem } from './entry.ts'
 
-/**
- * The CLI's names of the fields, in the order of its template, with the names that Airflow's JSON form has for them.
- */
+/** Maps the Astro CLI's field names, in the order of its template, to the names in Airflow's JSON format. */
 const FIELDS = {
   conn_type: 'conn_type',
   conn_host: 'host',
@@ -38,7 +36,10 @@ type FieldName = keyof typeof FIELDS
 
 const KNOWN: ReadonlySet<string> = new Set([...Object.keys(FIELDS), 'conn_id', 'conn_uri', 'conn_extra'])
 
-/** Names that `airflow connections list` prints and the Astro CLI ignores, with the names that it reads instead. */
+/**
+ * Maps field names that `airflow connections list` prints, and that the Astro CLI ignores, to the names that the CLI
+ * expects.
+ */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   id: 'conn_id',
   connection_id: 'conn_id',
@@ -77,7 +78,7 @@ export function readConnection(entry: Entry, findings: Finding[]): FoundEntry | 
   const uri = fieldText(entry, 'conn_uri')
   if (id === undefined || uri === undefined)
     return refuse(`${id === undefined ? 'conn_id' : 'conn_uri'} must be a string`, 'write the value as a string')
-  // This is the empty entry of the template, which has only an example in its conn_extra.
+  // Skip the template's empty entry, which only has an example in conn_extra.
   if (id.text === '' && uri.text === '' && fields.size === 0) return undefined
   if (id.text === '')
     return refuse('the connection has no conn_id, so the Astro CLI skips it', 'add a conn_id, or remove the connection')
@@ -87,7 +88,7 @@ export function readConnection(entry: Entry, findings: Finding[]): FoundEntry | 
   if (!hasType && uri.text === '') {
     return refuse('the connection has neither conn_type nor conn_uri, so the Astro CLI skips it', 'add a conn_type')
   }
-  // The CLI takes a port of 0 for no port.
+  // The Astro CLI treats port 0 as no port.
   const filled = [...fields.keys()].filter((name) => name !== 'conn_port' || port !== 0)
   if (!hasType && filled.length > 0) {
     const text = `the connection has no conn_type, and its conn_uri is ignored because other fields are set (${filled.join(', ')})`
@@ -110,7 +111,7 @@ export function readConnection(entry: Entry, findings: Finding[]): FoundEntry | 
   }
 }
 
-/** The port; 0 where there is none, as in the CLI; undefined where it is not a number. */
+/** Parses a port. Like the Astro CLI, returns 0 if it is missing. Returns undefined if it is not a number. */
 function portOf(text = '0'): number | undefined {
   const scalar = goScalar({ kind: 'scalar', text, isPlain: true, tag: undefined }, 'v3')
   if (scalar.kind !== 'number' || !scalar.isExact) return undefined
@@ -119,7 +120,7 @@ function portOf(text = '0'): number | undefined {
 }
 
 interface Extra {
-  /** JSON: an object, or a text that should hold one. */
+  /** The extra as JSON source: either an object, or a string that should contain one. */
   readonly json: string | undefined
   readonly notes: readonly Note[]
 }
@@ -173,7 +174,7 @@ function unknownKeys({ fields }: Entry): string[] {
 }
 
 function unknownFinding(entry: Entry, id: string | undefined, keys: readonly string[]): Finding {
-  // Only known keys are named: any other may be a piece of a value that lacks its quotes.
+  // Only name recognized keys in the message, because any other key may be a fragment of an unquoted value.
   const known = keys.filter((key) => OTHER_NAMES[key] !== undefined)
   const names = known.map((key) => JSON.stringify(key))
   const others = keys.length - known.length

@@ -1,9 +1,9 @@
 /**
- * `plenum import airflow-settings`: the Astro CLI's `airflow_settings.yaml`, each connection and variable as the CLI
- * would make it in Airflow. Pools are left out; entries of the template that nobody filled in are passed over.
+ * The source for `plenum import airflow-settings`. Reads each connection and variable in the Astro CLI's
+ * `airflow_settings.yaml` as the CLI would create it in Airflow. Pools and unfilled template entries are skipped.
  *
- * Invariant: each id of a file gives one object, the last of several. Whatever the CLI would refuse or skip is a
- * finding with its place. The other objects are read even where the CLI would refuse the whole file.
+ * Invariant: each id in a file yields one entry, and the last definition wins. Anything that the CLI would reject or
+ * skip becomes a finding with its location. The remaining entries are read even if the CLI would reject the whole file.
  */
 import type { Finding, FoundEntry, Reading } from '../found.ts'
 import type { YamlItem, YamlMap } from '../located-tree.ts'
@@ -52,7 +52,7 @@ function shapeFinding(where: string, text: string, hint: string): Finding {
 
 interface List {
   readonly name: 'connections' | 'variables'
-  /** The field that names an entry. */
+  /** The name of the field that contains an entry's id. */
   readonly id: string
   readonly read: (entry: Entry, findings: Finding[]) => FoundEntry | undefined
 }
@@ -89,7 +89,7 @@ function withEarlier(found: FoundEntry, earlier: FoundEntry | undefined): FoundE
   return { ...found, notes: [{ kind: 'dialect', text }, ...found.notes] }
 }
 
-/** The items of a list. The CLI reads a single mapping as a list of one. */
+/** Returns the items of a list. Like the Astro CLI, treats a single mapping as a one-item list. */
 function itemsOf(file: YamlFile, airflow: YamlMap, name: string, findings: Finding[]): readonly YamlItem[] {
   const item = fieldOf(airflow, name)
   if (item === undefined || !isFilled(item.node)) return []
