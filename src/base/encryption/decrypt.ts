@@ -38,12 +38,12 @@ async function decryptAge(identities: Identities, message: Buffer): Promise<Buff
       const unlocker = new age.Decrypter()
       unlocker.addPassphrase(await passphraseOf(identities, file))
       bytes = await openAge(unlocker, bytes)
-      if (bytes === undefined) throw unusable(`the passphrase does not open ${file}`)
+      if (bytes === undefined) throw unusable(`incorrect passphrase for ${file}`)
     }
     try {
       for (const key of ageKeysIn(bytes)) decrypter.addIdentity(key)
     } catch {
-      throw unusable(`${file} holds something other than private age keys`)
+      throw unusable(`${file} contains something that is not a private age key`)
     }
   }
   return openAge(decrypter, message)
@@ -72,11 +72,11 @@ async function decryptPgp(identities: Identities, bytes: Buffer): Promise<Buffer
     const keys = await pgpKeysIn(content, file, 'identity-unusable')
     const key = keys.find((one) => message.getEncryptionKeyIDs().some((id) => one.getKeys(id).length > 0))
     if (key === undefined) continue
-    if (!key.isPrivate()) throw unusable(`${file} holds a public key, and decrypting needs the private one`)
+    if (!key.isPrivate()) throw unusable(`${file} contains a public key, but decryption requires the private key`)
     const decryptionKeys = key.isDecrypted()
       ? key
       : await decryptKey({ privateKey: key, passphrase: await passphraseOf(identities, file) }).catch(() => {
-          throw unusable(`the passphrase does not open ${file}`)
+          throw unusable(`incorrect passphrase for ${file}`)
         })
     const { data } = await decrypt({ message, decryptionKeys, format: 'binary' }).catch(damaged)
     return Buffer.from(data as Uint8Array)
@@ -85,7 +85,8 @@ async function decryptPgp(identities: Identities, bytes: Buffer): Promise<Buffer
 }
 
 async function passphraseOf({ passphrase }: Identities, file: string): Promise<string> {
-  if (passphrase === undefined) throw unusable(`${file} has a passphrase, and nobody can be asked for it`)
+  if (passphrase === undefined)
+    throw unusable(`${file} is protected by a passphrase, but Plenum cannot prompt for it in this session`)
   return (await passphrase(file)).reveal()
 }
 
@@ -94,5 +95,5 @@ function unusable(message: string): RecipientError {
 }
 
 function damaged(): never {
-  throw new RecipientError('encrypted-damaged', 'the file is cut off or altered, or neither age nor PGP encrypted it')
+  throw new RecipientError('encrypted-damaged', 'the file is truncated, was modified, or is not an age or PGP message')
 }

@@ -25,8 +25,8 @@ export function isAgeRecipient(given: string): boolean {
 /** @throws unless all are of one kind, because a message is either age's or PGP's */
 export function kindOf(recipients: readonly Recipient[]): Recipient['kind'] {
   const [kind, another] = new Set(recipients.map((one) => one.kind))
-  if (kind === undefined) throw unusable('there is no recipient to encrypt for')
-  if (another !== undefined) throw unusable('one file cannot be encrypted for both age and PGP keys')
+  if (kind === undefined) throw unusable('no recipient to encrypt for')
+  if (another !== undefined) throw unusable('cannot encrypt one file for both age and PGP keys')
   return kind
 }
 
@@ -51,12 +51,12 @@ export async function encryptFor(
 }
 
 async function ageRecipient(id: string, where: string): Promise<Recipient> {
-  if (id.startsWith('AGE-')) throw unusable(`${where} is a private key; \`age-keygen -y\` prints its public one`)
+  if (id.startsWith('AGE-')) throw unusable(`${where} is a private key; run \`age-keygen -y\` to get the public key`)
   const { Encrypter } = await import('age-encryption')
   try {
     new Encrypter().addRecipient(id)
   } catch {
-    throw unusable(`${where} is not a public age key: it is mistyped, or belongs to SSH or a plugin`)
+    throw unusable(`${where} is not a valid age public key: it is mistyped, or is an unsupported SSH or plugin key`)
   }
   return { kind: 'age', id }
 }
@@ -64,11 +64,11 @@ async function ageRecipient(id: string, where: string): Promise<Recipient> {
 async function pgpRecipient(key: Key, file: string): Promise<Recipient> {
   const id = key.getFingerprint()
   const isPrivate: boolean = key.isPrivate()
-  if (isPrivate) throw unusable(`${file} holds a private key; \`gpg --export\` prints its public one`)
+  if (isPrivate) throw unusable(`${file} contains a private key; run \`gpg --export\` to get the public key`)
   try {
     await key.getEncryptionKey()
   } catch {
-    throw unusable(`the key ${id} of ${file} has expired, is revoked, or is for signatures only`)
+    throw unusable(`key ${id} in ${file} has expired, was revoked, or can only be used for signing`)
   }
   return { kind: 'pgp', id, key }
 }

@@ -13,12 +13,12 @@ export const PGP_ARMOR = '-----BEGIN PGP '
 
 export function readKeyBytes(file: string, code: RecipientCode): Buffer {
   if (/AGE-SECRET-KEY-|-----BEGIN/i.test(file))
-    throw new RecipientError(code, 'a key was given where the name of a file belongs')
+    throw new RecipientError(code, 'expected the path of a key file, but got the key itself')
   try {
     return readWithinLimit(file)
   } catch (error) {
     if (!(error instanceof Error && 'syscall' in error && 'code' in error)) throw error
-    throw new RecipientError(code, `the key file ${file} cannot be read (${String(error.code)})`)
+    throw new RecipientError(code, `cannot read key file ${file} (${String(error.code)})`)
   }
 }
 
@@ -50,7 +50,7 @@ export async function pgpKeysIn(bytes: Buffer, file: string, code: RecipientCode
     if (blocks !== null) return (await Promise.all(blocks.map((armoredKeys) => readKeys({ armoredKeys })))).flat()
     return await readKeys({ binaryKeys: /^[\s\w+/=]+$/.test(text) ? Buffer.from(text, 'base64') : bytes })
   } catch {
-    throw new RecipientError(code, `${file} holds neither an age key nor a PGP key`)
+    throw new RecipientError(code, `${file} does not contain an age or PGP key`)
   }
 }
 
@@ -59,6 +59,9 @@ export async function loadOpenPgp(): Promise<typeof OpenPgp> {
     return await import('openpgp')
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND')) throw error
-    throw new RecipientError('recipient-needs-openpgp', 'PGP needs the npm package openpgp, which is not installed')
+    throw new RecipientError(
+      'recipient-needs-openpgp',
+      'PGP keys require the npm package openpgp, which is not installed',
+    )
   }
 }

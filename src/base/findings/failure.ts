@@ -45,13 +45,13 @@ export class ProblemsError extends Error {
 
 /** Hints for errors of the operating system about files. */
 const SYSTEM_HINTS: ReadonlyMap<string, string> = new Map([
-  ['EACCES', 'see who owns it and what its permissions allow'],
-  ['EPERM', 'see who owns it and what its permissions allow'],
+  ['EACCES', "check the path's owner and permissions"],
+  ['EPERM', "check the path's owner and permissions"],
   ['EROFS', 'the file system is read-only'],
-  ['ENOSPC', 'make room on the disk and run it again'],
-  ['ENOTDIR', 'there is a file where a folder is needed'],
-  ['EISDIR', 'there is a folder where a file is needed'],
-  ['EEXIST', 'there is a file where a folder is needed'],
+  ['ENOSPC', 'free up disk space, then run the command again'],
+  ['ENOTDIR', 'expected a folder, but found a file'],
+  ['EISDIR', 'expected a file, but found a folder'],
+  ['EEXIST', 'expected a folder, but found a file'],
 ])
 
 /** What to do about an error of the operating system. */

@@ -9,7 +9,7 @@ export function withTables(page: string): string {
   const sections = page.split(/^(?=## )/m)
   const missing = GROUPS.filter(({ title }) => !sections.some((section) => titleOf(section) === title))
   if (missing.length > 0)
-    throw new Error(`the page lacks these headings: ${missing.map(({ title }) => title).join(', ')}`)
+    throw new Error(`the page is missing these headings: ${missing.map(({ title }) => title).join(', ')}`)
   const made = sections.map((section) => {
     const group = GROUPS.find(({ title }) => title === titleOf(section))
     return group === undefined ? section : `${notesOf(section)}\n\n${tableOf(group.codes)}\n\n`

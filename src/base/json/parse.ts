@@ -83,7 +83,7 @@ class JsonParser {
   /** Reads a scalar or an empty container, or opens a container and gives `undefined`. */
   #start(): JsonValue | undefined {
     this.#values += 1
-    if (this.#values > this.#limits.values) throw this.#beyond('values', 'number of values')
+    if (this.#values > this.#limits.values) throw this.#limitError('values', 'number of values')
     const code = this.#next()
     switch (code) {
       case QUOTE:
@@ -150,7 +150,7 @@ class JsonParser {
 
   /** Gives the comma or the bracket behind it. */
   #element(array: JsonValue[], value: JsonValue): number {
-    if (array.length >= this.#limits.arrayElements) throw this.#beyond('arrayElements', 'array element count')
+    if (array.length >= this.#limits.arrayElements) throw this.#limitError('arrayElements', 'array element count')
     array.push(value)
     const code = this.#next()
     if (code !== COMMA && code !== CLOSE_ARRAY) throw this.#expected('"," or "]"')
@@ -160,7 +160,7 @@ class JsonParser {
   /** Gives the comma or the brace behind it. */
   #entry(frame: Frame & { readonly kind: 'object' }, value: JsonValue): number {
     frame.count += 1
-    if (frame.count > this.#limits.objectEntries) throw this.#beyond('objectEntries', 'object entry count')
+    if (frame.count > this.#limits.objectEntries) throw this.#limitError('objectEntries', 'object entry count')
     frame.of[frame.key] = value
     const code = this.#next()
     if (code !== COMMA && code !== CLOSE_OBJECT) throw this.#expected('"," or "}"')
@@ -169,7 +169,7 @@ class JsonParser {
 
   #end(value: JsonValue): JsonValue {
     this.#next()
-    if (this.#at < this.#text.length) throw this.#expected('the end of the text')
+    if (this.#at < this.#text.length) throw this.#expected('the end of the input')
     return value
   }
 
@@ -203,14 +203,14 @@ class JsonParser {
       }
       if (code === BACKSLASH) return this.#escaped(start, at)
       // Also true for NaN, which is the end of the text.
-      if (!(code >= 0x20)) throw this.#expected('a character of a string, or its closing quote', at)
+      if (!(code >= 0x20)) throw this.#expected('a string character or a closing quote', at)
       at += 1
     }
   }
 
   /** The rest of a string that holds escapes, from the first one on. */
   #escaped(start: number, firstEscape: number): string {
-    return this.#escapedAtOnce(start, firstEscape) ?? this.#escapedByLetter(start, firstEscape)
+    return this.#escapedAtOnce(start, firstEscape) ?? this.#escapedByCharacter(start, firstEscape)
   }
 
   /** A long one the runtime reads in one go: by the letter, a body full of escapes would hold up everybody else (S9). */
@@ -235,7 +235,7 @@ class JsonParser {
     }
   }
 
-  #escapedByLetter(start: number, firstEscape: number): string {
+  #escapedByCharacter(start: number, firstEscape: number): string {
     const text = this.#text
     let out = text.slice(start, firstEscape)
     let at = firstEscape
@@ -254,14 +254,14 @@ class JsonParser {
           at += 6
         } else {
           const escape = ESCAPES.get(letter)
-          if (escape === undefined) throw this.#expected('an escape', at + 1)
+          if (escape === undefined) throw this.#expected('an escape sequence', at + 1)
           out += escape
           at += 2
         }
         plain = at
         continue
       }
-      if (!(code >= 0x20)) throw this.#expected('a character of a string, or its closing quote', at)
+      if (!(code >= 0x20)) throw this.#expected('a string character or a closing quote', at)
       at += 1
     }
   }
@@ -279,7 +279,7 @@ class JsonParser {
   #measured(value: string): string {
     const limit = this.#limits.stringBytes
     // A UTF-16 unit is at most three bytes of UTF-8.
-    if (value.length * 3 > limit && byteLength(value) > limit) throw this.#beyond('stringBytes', 'string length')
+    if (value.length * 3 > limit && byteLength(value) > limit) throw this.#limitError('stringBytes', 'string length')
     return value
   }
 
@@ -298,7 +298,7 @@ class JsonParser {
       at = this.#digits(sign === MINUS || sign === 0x2b ? at + 2 : at + 1)
     }
     this.#at = at
-    if (at - start > this.#limits.numberLength) throw this.#beyond('numberLength', 'number length')
+    if (at - start > this.#limits.numberLength) throw this.#limitError('numberLength', 'number length')
     const token = text.slice(start, at)
     const value = Number(token)
     if (at === whole && whole - digits <= SAFE_DIGITS && value !== 0) return value
@@ -321,7 +321,7 @@ class JsonParser {
 
   #deeper(): void {
     this.#depth += 1
-    if (this.#depth > this.#limits.depth) throw this.#beyond('depth', 'depth')
+    if (this.#depth > this.#limits.depth) throw this.#limitError('depth', 'depth')
   }
 
   /** Behind the closing bracket of an empty container. */
@@ -331,11 +331,11 @@ class JsonParser {
   }
 
   #expected(what: string, at: number = this.#at): JsonSyntaxError {
-    const ends = at >= this.#text.length ? ', where the text ends' : ''
+    const ends = at >= this.#text.length ? ' (end of input)' : ''
     return new JsonSyntaxError(`expected ${what} at offset ${at}${ends}`, at)
   }
 
-  #beyond(limit: keyof JsonLimits, what: string): JsonLimitError {
+  #limitError(limit: keyof JsonLimits, what: string): JsonLimitError {
     return new JsonLimitError(limit, `exceeded maximum ${what} of ${this.#limits[limit]}`)
   }
 }

@@ -21,7 +21,7 @@ export function stringifyJson(value: JsonValue): string {
 }
 
 function numberText(value: number): string {
-  if (!Number.isFinite(value)) throw new RangeError('a number without a JSON text')
+  if (!Number.isFinite(value)) throw new RangeError('cannot represent NaN or Infinity in JSON')
   return String(value)
 }
 

@@ -20,28 +20,28 @@ const PIECE = 12
  * shown at all.
  */
 export function redactor(values: Iterable<Sensitive<string>>): (text: string, longest?: number) => string {
-  const clears: string[] = []
+  const plaintexts: string[] = []
   const needles = new Set<string>()
   for (const value of values) {
-    const clear = value.reveal()
-    if (clear.length < SHORTEST) continue
-    clears.push(clear)
-    needles.add(clear)
-    needles.add(encodeURIComponent(clear))
-    needles.add(JSON.stringify(clear).slice(1, -1))
+    const plaintext = value.reveal()
+    if (plaintext.length < SHORTEST) continue
+    plaintexts.push(plaintext)
+    needles.add(plaintext)
+    needles.add(encodeURIComponent(plaintext))
+    needles.add(JSON.stringify(plaintext).slice(1, -1))
   }
   // The longest first, so that a value which contains another leaves no remainder.
   const ordered = [...needles].sort((a, b) => b.length - a.length)
   return (text, longest) => {
     const left = ordered.reduce((rest, needle) => rest.split(needle).join(MASK), text).slice(0, longest)
-    return hasPiece(left, clears) ? MASK : left
+    return hasPiece(left, plaintexts) ? MASK : left
   }
 }
 
-function hasPiece(text: string, clears: readonly string[]): boolean {
+function hasPiece(text: string, plaintexts: readonly string[]): boolean {
   for (let start = 0; start + PIECE <= text.length; start += 1) {
     const run = text.slice(start, start + PIECE)
-    if (clears.some((clear) => clear.includes(run))) return true
+    if (plaintexts.some((plaintext) => plaintext.includes(run))) return true
   }
   return false
 }

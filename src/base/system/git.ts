@@ -43,7 +43,7 @@ const SAFE_SETTINGS = ['core.fsmonitor=false', 'core.hooksPath=/dev/null', 'log.
 export function git(command: GitCommand, args: readonly string[], options: GitOptions): GitResult {
   if (command !== 'status') return runGit([command, ...args], options)
   const filters = ownFilterSettings(options)
-  if (filters === undefined) return { status: null, error: "the repository's filters cannot be disabled" }
+  if (filters === undefined) return { status: null, error: "cannot disable the repository's filters" }
   // To look inside a submodule, git would use the filters of that repository.
   const words = ['status', '--ignore-submodules=dirty', ...args]
   const disabled = filters.map((key) => `${key}=`)
@@ -64,7 +64,7 @@ function ownFilterSettings(options: GitOptions): string[] | undefined {
 function runGit(words: readonly string[], options: GitOptions, settings: readonly string[] = []): GitResult {
   const { cwd, env, allowRemotes = false } = options
   const program = installed('git', existsSync(cwd) ? realpathSync(cwd) : cwd, env)
-  if (program === undefined) return { status: null, error: 'it is not on PATH' }
+  if (program === undefined) return { status: null, error: 'git was not found on PATH' }
   const overrides = [...SAFE_SETTINGS, ...settings].flatMap((setting) => ['-c', setting])
   const { status, stdout, error } = spawnSync(program, ['--no-pager', '--no-optional-locks', ...overrides, ...words], {
     cwd,

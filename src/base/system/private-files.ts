@@ -14,23 +14,23 @@ export function makePrivateFolder(path: string): void {
  * for files below a private folder. @throws {CommandError}
  */
 export function writePrivateFile(path: string, text: string, mode = 0o600): void {
-  writeWhole(path, (beside) => {
+  writeWhole(path, (temporary) => {
     if (existsSync(path) && readFileSync(path, 'utf8') === text) {
       chmodSync(path, mode)
       return
     }
-    writeFileSync(beside, text, { mode: 0o600 })
-    chmodSync(beside, mode)
-    renameSync(beside, path)
+    writeFileSync(temporary, text, { mode: 0o600 })
+    chmodSync(temporary, mode)
+    renameSync(temporary, path)
   })
 }
 
 /** Writes the file whole and waits for the disk, so that a power cut cannot undo it. @throws {CommandError} */
 export function writeDurably(path: string, content: Buffer | string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  writeWhole(path, (beside) => {
-    writeFileSync(beside, content, { mode: 0o600, flush: true })
-    renameSync(beside, path)
+  writeWhole(path, (temporary) => {
+    writeFileSync(temporary, content, { mode: 0o600, flush: true })
+    renameSync(temporary, path)
   })
   flush(dirname(path), 'folder')
 }

@@ -74,9 +74,13 @@ export class ProcessTree {
     if (isEmpty(await this.#send('SIGTERM')) || isEmpty(await untilEmpty(killAfter, () => this.scan()))) return
     const left = await untilEmpty(AFTER_KILL_MS, () => this.#send('SIGKILL'))
     if (!isEmpty(left))
-      throw new CommandError('exec-not-stopped', `cannot stop the program: process ${left.join(', ')} still runs`, {
-        hint: 'it may belong to another user, as after sudo: stop it yourself',
-      })
+      throw new CommandError(
+        'exec-not-stopped',
+        `cannot stop the program: process ${left.join(', ')} is still running`,
+        {
+          hint: 'stop the process manually; it may belong to another user, for example if it was started with sudo',
+        },
+      )
   }
 
   async #send(signal: NodeJS.Signals): Promise<number[]> {

@@ -90,13 +90,13 @@ function start(command: readonly string[], env: NodeJS.ProcessEnv, options: Prog
 function notStarted([program = '']: readonly string[], cause: unknown): CommandError {
   const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'unknown'
   if (code === 'ENOENT' || program === '')
-    return new CommandError('exec-not-found', `there is no program ${JSON.stringify(program)}`, {
-      hint: "check its name and PATH; a line for a shell needs sh -c '…'",
+    return new CommandError('exec-not-found', `program ${JSON.stringify(program)} not found`, {
+      hint: "check the program name and PATH; to run a shell command, use sh -c '…'",
     })
-  return new CommandError('exec-not-started', `${visible(program)} cannot be started (${code})`, {
+  return new CommandError('exec-not-started', `cannot start ${visible(program)} (${code})`, {
     hint:
       code === 'E2BIG'
-        ? 'the variables are too large together: use --file or --secret'
-        : 'see whether it is a file that you may execute',
+        ? 'the environment variables are too large in total: pass large secrets with --file, or select fewer with --secret'
+        : 'check that the program is a file and that you have permission to execute it',
   })
 }

@@ -8,15 +8,15 @@ import { writeWhole } from './whole-files.ts'
  */
 export function writePublicFile(path: string, content: string | Uint8Array, newMode = 0o666): void {
   const target = existsSync(path) ? realpathSync(path) : path
-  const write = (beside: string): void => {
+  const write = (temporary: string): void => {
     const before = existsSync(target) ? statSync(target) : undefined
     // The new file is never more readable than the one that it replaces, not even while it is written.
-    writeFileSync(beside, content, { mode: (before?.mode ?? newMode) & 0o777 })
+    writeFileSync(temporary, content, { mode: (before?.mode ?? newMode) & 0o777 })
     if (before !== undefined) {
-      chmodSync(beside, before.mode & 0o7777)
-      if (process.getuid?.() === 0) chownSync(beside, before.uid, before.gid)
+      chmodSync(temporary, before.mode & 0o7777)
+      if (process.getuid?.() === 0) chownSync(temporary, before.uid, before.gid)
     }
-    renameSync(beside, target)
+    renameSync(temporary, target)
   }
   writeWhole(target, write, path)
 }

@@ -50,10 +50,10 @@ export async function run(program: string, args: readonly string[], options: Run
   child.on('error', (error) => (startError ??= error))
   child.stdin?.on('error', ({ code }: NodeJS.ErrnoException) => {
     // A program may exit without reading its input.
-    if (code !== 'EPIPE') failure ??= `did not get its input (${code})`
+    if (code !== 'EPIPE') failure ??= `did not receive its input (${code})`
   })
   child.stdin?.end(input)
-  const timer = timeoutMs === undefined ? undefined : setTimeout(stop, timeoutMs, 'took too long')
+  const timer = timeoutMs === undefined ? undefined : setTimeout(stop, timeoutMs, 'timed out')
   const abort = (): void => stop('was interrupted')
   options.signal?.addEventListener('abort', abort)
   await new Promise((resolve) => child.once('close', resolve))
@@ -62,7 +62,7 @@ export async function run(program: string, args: readonly string[], options: Run
   options.signal?.throwIfAborted()
   const [status, signal] = [startError === undefined ? child.exitCode : null, child.signalCode]
   if (startError !== undefined) failure = `could not be started (${startError.code})`
-  if (status !== 0) failure ??= `ended with ${signal ?? `status ${status}`}`
+  if (status !== 0) failure ??= `exited with ${signal ?? `status ${status}`}`
   return { failure, startError, status, signal, stdout: out(), stderr: err() }
 }
 
@@ -71,7 +71,7 @@ function capture(stream: Readable | null, maxBytes: number, stop: (reason: strin
   let size = 0
   stream?.on('data', (chunk: Buffer) => {
     size += chunk.length
-    if (size > maxBytes) stop('printed too much')
+    if (size > maxBytes) stop('produced too much output')
     else chunks.push(chunk)
   })
   return () => Buffer.concat(chunks).toString('utf8')

@@ -8,15 +8,15 @@ import { CommandError, systemHint } from '../findings/failure.ts'
  * @throws {CommandError} 'file-unwritable' with the name `named`, because the system's own error for a full disk has
  * none.
  */
-export function writeWhole(path: string, write: (beside: string) => void, named: string = path): void {
-  const beside = `${path}.${process.pid}.new`
+export function writeWhole(path: string, write: (temporary: string) => void, named: string = path): void {
+  const temporary = `${path}.${process.pid}.new`
   try {
-    write(beside)
+    write(temporary)
   } catch (cause) {
-    rmSync(beside, { force: true })
+    rmSync(temporary, { force: true })
     const why = cause instanceof Error ? cause.message : String(cause)
     const hint = systemHint(cause)
-    throw new CommandError('file-unwritable', `${named} cannot be written: ${why}`, {
+    throw new CommandError('file-unwritable', `cannot write ${named}: ${why}`, {
       cause,
       ...(hint === undefined ? {} : { hint }),
     })
