@@ -1,4 +1,7 @@
-/** Opens an age or PGP message, binary or armoured, with files of private keys. Files of the other kind are passed over. */
+/**
+ * Decrypts an age or PGP message, binary or armoured, using private key files. PGP key files are skipped for an age
+ * message, and vice versa.
+ */
 import type { Decrypter } from 'age-encryption'
 import type { Sensitive } from '../sensitive/index.ts'
 import { textWithGaps } from '../text/index.ts'
@@ -15,15 +18,15 @@ import {
 } from './key-file.ts'
 
 export interface Identities {
-  /** What `age-keygen` or `gpg --export-secret-keys` wrote. */
+  /** Paths of private key files, as written by `age-keygen` or `gpg --export-secret-keys`. */
   readonly files: readonly string[]
-  /** Called for a key file that has a passphrase. Undefined if nobody can give one. */
+  /** Returns the passphrase for a protected key file. Undefined if the user cannot be prompted. */
   readonly passphrase?: ((file: string) => Promise<Sensitive<string>>) | undefined
 }
 
 /**
- * Returns undefined when the message is for none of these keys.
- * @throws 'identity-unusable' for a key file, and 'encrypted-damaged' for the message
+ * Decrypts a message. Returns undefined if the message was not encrypted for any of the keys.
+ * @throws 'identity-unusable' if a key file cannot be used, or 'encrypted-damaged' if the message is corrupt
  */
 export function decryptWith(identities: Identities, message: Buffer): Promise<Buffer | undefined> {
   return isAgeMessage(message) ? decryptAge(identities, message) : decryptPgp(identities, message)

@@ -1,13 +1,19 @@
-/** Reads public keys and encrypts for them. A key that cannot take a message is refused when it is read. */
+/**
+ * Reads public keys and encrypts messages for them. A key that cannot be used for encryption is rejected when it is
+ * read.
+ */
 import type { Key } from 'openpgp'
 import { ageKeysIn, loadOpenPgp, pgpKeysIn, readKeyBytes, RecipientError } from './key-file.ts'
 
-/** `id` may be shown: it is age's public key, or the fingerprint of a PGP key. */
+/** A public key to encrypt for. `id` is safe to display: it is the age public key or the PGP fingerprint. */
 export type Recipient =
   | { readonly kind: 'age'; readonly id: string }
   | { readonly kind: 'pgp'; readonly id: string; readonly key: Key }
 
-/** `given` is `age1…`, a file with such lines, or a file of public PGP keys. Returns at least one recipient. */
+/**
+ * Reads the recipients from `given`: an age public key (`age1…`), a file of such keys, or a file of public PGP keys.
+ * Returns at least one recipient.
+ */
 export async function readRecipients(given: string): Promise<Recipient[]> {
   if (isAgeRecipient(given)) return [await ageRecipient(given, given)]
   const bytes = readKeyBytes(given, 'recipient-unusable')
@@ -17,12 +23,15 @@ export async function readRecipients(given: string): Promise<Recipient[]> {
   return Promise.all(keys.map((key) => pgpRecipient(key, given)))
 }
 
-/** Any other recipient is the path of a file. */
+/** Checks whether `given` is an age public key. Any other recipient is treated as a file path. */
 export function isAgeRecipient(given: string): boolean {
   return /^age1[a-z0-9]+$/.test(given)
 }
 
-/** @throws unless all are of one kind, because a message is either age's or PGP's */
+/**
+ * Returns whether the recipients are age or PGP keys.
+ * @throws if there are none or the kinds are mixed, because a message is in either age or PGP format
+ */
 export function kindOf(recipients: readonly Recipient[]): Recipient['kind'] {
   const [kind, another] = new Set(recipients.map((one) => one.kind))
   if (kind === undefined) throw unusable('no recipient to encrypt for')
@@ -30,7 +39,7 @@ export function kindOf(recipients: readonly Recipient[]): Recipient['kind'] {
   return kind
 }
 
-/** Each of the recipients can open the result alone. With `armor` it is ASCII text. */
+/** Encrypts `plain` so that any one of the recipients can decrypt it. With `armor`, the result is ASCII text. */
 export async function encryptFor(
   recipients: readonly Recipient[],
   plain: Uint8Array,

@@ -1,11 +1,14 @@
-/** Reads a file of keys, public or private, and tells whether they are age's or PGP's. */
+/** Reads a file of public or private keys and detects whether they are age or PGP keys. */
 import type * as OpenPgp from 'openpgp'
 import { readWithinLimit, textWithGaps } from '../text/index.ts'
 import { CodedError } from '../findings/coded-error.ts'
 
 type RecipientCode = 'recipient-unusable' | 'recipient-needs-openpgp' | 'identity-unusable' | 'encrypted-damaged'
 
-/** Has no `cause`: the libraries quote what they cannot read, and that may be a private key. */
+/**
+ * This error never has a `cause`, because the age and PGP libraries quote input that they cannot parse, which may be a
+ * private key.
+ */
 export class RecipientError extends CodedError<RecipientCode> {}
 
 export const AGE_ARMOR = '-----BEGIN AGE ENCRYPTED FILE-----'
@@ -22,7 +25,7 @@ export function readKeyBytes(file: string, code: RecipientCode): Buffer {
   }
 }
 
-/** The beginning of a key or a message as text, which is enough to tell its form. */
+/** Returns the start of a key or message as a string, which is enough to detect its format. */
 export function headOf(bytes: Buffer): string {
   return textWithGaps({ bytes: bytes.subarray(0, 256) }).trimStart()
 }
@@ -32,7 +35,7 @@ export function isAgeMessage(bytes: Buffer): boolean {
   return head.startsWith('age-encryption.org/') || head.startsWith(AGE_ARMOR)
 }
 
-/** The keys of a file in age's form: one a line, with comments. Empty for any other file. */
+/** Returns the keys in an age key file (one per line, comments allowed), or an empty list for any other file. */
 export function ageKeysIn(bytes: Buffer): string[] {
   const lines = textWithGaps({ bytes })
     .split('\n')
@@ -41,7 +44,7 @@ export function ageKeysIn(bytes: Buffer): string[] {
   return /^(?:age1|AGE-|ssh-)/.test(lines[0] ?? '') ? lines : []
 }
 
-/** Takes armoured and binary keys, and the base64 that Vault's command line takes. */
+/** Parses PGP keys that are armoured, binary, or base64-encoded as the Vault CLI accepts them. */
 export async function pgpKeysIn(bytes: Buffer, file: string, code: RecipientCode): Promise<OpenPgp.Key[]> {
   const { readKeys } = await loadOpenPgp()
   const text = textWithGaps({ bytes })

@@ -1,4 +1,4 @@
-/** Who may do what, and what the audit logs say of it. */
+/** Error codes for `plenum access` and access reviews. */
 export const ACCESS = {
   'access-no-log': {
     happened: 'no audit log was found',

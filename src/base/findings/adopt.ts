@@ -1,4 +1,4 @@
-/** `plenum adopt` and `plenum doctor --fix`. */
+/** Error codes for `plenum adopt` and `plenum doctor --fix`. */
 export const ADOPTING = {
   'adopt-tree-dirty': {
     happened: "the project has uncommitted changes that would get mixed with Plenum's edits, so nothing was changed",

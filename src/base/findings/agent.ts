@@ -1,4 +1,4 @@
-/** `plenum agent`. */
+/** Error codes for `plenum agent`. */
 export const AGENT = {
   'agent-folder': {
     happened: '`agent.json` in the credential folder is missing, unreadable or invalid',

@@ -1,4 +1,4 @@
-/** Text in one of Airflow's forms that cannot be read, and settings for Airflow that cannot be written. */
+/** Error codes for parsing Airflow's formats and for generating Airflow settings. */
 export const AIRFLOW = {
   'airflow-settings': {
     happened: 'Plenum cannot generate the Airflow settings, because one of the options is invalid',

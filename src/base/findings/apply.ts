@@ -1,4 +1,4 @@
-/** What a plan or a verification has found, and why a plan could not be carried out. */
+/** Error codes for `plenum plan`, `plenum apply` and `plenum verify`. */
 export const APPLY = {
   'plan-drifted': {
     happened:

@@ -1,4 +1,4 @@
-/** Backups, and the keys that they and unseal shares are encrypted for. */
+/** Error codes for backups, and for the keys that encrypt backups and unseal shares. */
 export const BACKUP = {
   'recipient-unusable': {
     happened: 'a recipient is not a usable public key, so Plenum cannot encrypt for it. Nothing was changed',

@@ -1,4 +1,4 @@
-/** Why a source could not be cleaned up after its import, or brought back. */
+/** Error codes for cleaning up a source after an import, and for undoing a clean-up. */
 export const CLEANING = {
   'finish-row-changed': {
     happened:

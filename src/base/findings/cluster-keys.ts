@@ -1,4 +1,4 @@
-/** Initialising, unsealing and hardening a cluster, and what its status finds. */
+/** Error codes for initialising, unsealing and hardening a cluster, and for `plenum cluster status`. */
 export const CLUSTER_KEYS = {
   'cluster-node-unreachable': {
     happened:

@@ -1,4 +1,4 @@
-/** Wrong calls of a command, and what the machine did not let it do. */
+/** Error codes for invalid command lines and for problems on the local machine. */
 export const COMMAND = {
   'call-wrong': {
     happened:

@@ -1,4 +1,4 @@
-/** The codes of `plenum credentials`, and of the warnings about what ends soon. */
+/** Error codes for `plenum credentials` and for expiry warnings. */
 export const CREDENTIALS = {
   'credentials-ending': {
     happened: 'a secret ID or certificate has expired or expires soon, or the token is not allowed to replace it',

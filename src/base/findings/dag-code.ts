@@ -1,4 +1,4 @@
-/** What `plenum doctor` finds in DAG code. */
+/** Error codes for problems that `plenum doctor` finds in DAG code. */
 export const DAG_CODE = {
   'secret-stored-in-dag-record': {
     happened:

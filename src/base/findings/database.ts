@@ -1,4 +1,4 @@
-/** What an import or a sync says about Airflow's database and its rows. */
+/** Error codes for reading and changing Airflow's database during an import or sync. */
 export const DATABASE = {
   'import-dsn': {
     happened: 'the database URL is invalid, so Airflow would not be able to use it',

@@ -1,4 +1,4 @@
-/** Doctor itself, and its rules on settings and containers. */
+/** Error codes for `plenum doctor` itself, and for its rules about settings and containers. */
 export const DOCTOR = {
   'service-cannot-start': {
     happened: '`docker compose up` fails, because a build context, Dockerfile or `env_file` is missing',

@@ -1,4 +1,4 @@
-/** Why a command about one entry could not show or change it. */
+/** Error codes for commands that show or change entries. */
 export const ENTRIES = {
   'entry-unknown': {
     happened: 'no entry with this id exists in the hub, or the token is not allowed to see it',

@@ -1,4 +1,4 @@
-/** Promoting entries, and comparing environments. */
+/** Error codes for promoting entries and comparing environments. */
 export const ENVIRONMENTS = {
   'environment-token-unclear': {
     happened:

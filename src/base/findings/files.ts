@@ -1,4 +1,7 @@
-/** What an import says about the files of a deployment: compose, Dockerfiles, Helm, exports, the Astro CLI. */
+/**
+ * Error codes for importing deployment files: compose files, Dockerfiles, Helm values, Airflow exports and Astro CLI
+ * settings.
+ */
 export const FILES = {
   'import-bad-line': {
     happened: 'a line is not in the form `KEY=value`, or is not valid UTF-8. All other lines were read',

@@ -1,4 +1,4 @@
-/** What is wrong with plenum.yaml. */
+/** Error codes for validating plenum.yaml. */
 export const HUB = {
   'hub-address': {
     happened:

@@ -1,4 +1,4 @@
-/** What an import says about any source, and about the objects it found. */
+/** Error codes that apply to imports from any source. */
 export const IMPORTING = {
   'import-nothing-found': {
     happened: 'the folder contains no files that Plenum can import',

@@ -1,4 +1,4 @@
-/** Commands that use a Kubernetes cluster. */
+/** Error codes for commands that use a Kubernetes cluster. */
 export const KUBERNETES = {
   'kubectl-missing': {
     happened:

@@ -1,4 +1,4 @@
-/** The files of a cluster, its nodes on this machine, and their certificates. */
+/** Error codes for a cluster's configuration files, local nodes and certificates. */
 export const NODES = {
   'cluster-unworkable': {
     happened:

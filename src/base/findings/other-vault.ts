@@ -1,4 +1,4 @@
-/** What an import says about another Vault. */
+/** Error codes for importing from another Vault. */
 export const OTHER_VAULT = {
   'import-no-vault': {
     happened: 'no source Vault was specified for the import',

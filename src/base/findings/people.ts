@@ -1,4 +1,4 @@
-/** Serving the web page, and giving people access. */
+/** Error codes for serving the web UI and managing user access. */
 export const PEOPLE = {
   'ui-needs-tls': {
     happened: 'the web UI would be served to other machines over plain HTTP, or a link to it would use plain HTTP',

@@ -1,4 +1,4 @@
-/** Writing a pipeline, and running its steps. */
+/** Error codes for generating a CI pipeline and running its steps. */
 export const PIPELINES = {
   'pipeline-api': {
     happened: "GitHub or GitLab did not issue the job's token, or rejected the comment that Plenum posted",

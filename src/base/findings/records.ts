@@ -1,4 +1,4 @@
-/** What the embedded server cannot read: policies, bodies of requests, entries in its own store. */
+/** Error codes for policies, request bodies and stored records that the embedded server cannot parse. */
 export const RECORDS = {
   'password-policy': {
     happened: 'a password policy is invalid, or no password can satisfy it. The server responds with 400',

@@ -1,4 +1,4 @@
-/** What the embedded server refuses, with the status that its clients get. */
+/** Error codes for requests that the embedded server rejects, with the HTTP status of each. */
 export const REFUSALS = {
   'invalid-request': {
     status: 400,

@@ -1,4 +1,4 @@
-/** Revoking in an emergency, and lifting it. */
+/** Error codes for emergency revocations and for lifting them. */
 export const REVOKING = {
   'revocation-unknown': {
     happened:

@@ -1,4 +1,4 @@
-/** Replacing a value at its provider and in Vault. */
+/** Error codes for rotating a secret, both at its provider and in Vault. */
 export const ROTATION = {
   'rotation-no-rule': {
     happened: 'the entry has no `rotate` rule',

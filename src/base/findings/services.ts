@@ -1,4 +1,4 @@
-/** Giving secrets to a program. */
+/** Error codes for passing secrets to a program. */
 export const SERVICES = {
   'variable-collision': {
     happened: 'two fields map to the same environment variable, or the variable is already set to a different value',

@@ -1,4 +1,4 @@
-/** Why the embedded server does not start, cannot open its store, or cannot use its keys. */
+/** Error codes for the embedded server's startup, storage and keys. */
 export const STORE = {
   'listen-port-taken': {
     happened: 'the port is already in use by another process',

@@ -1,4 +1,4 @@
-/** Why `plenum sync` stopped, or could not do what you asked for. */
+/** Error codes for `plenum sync`. */
 export const SYNCING = {
   'sync-rows-gone': {
     happened:

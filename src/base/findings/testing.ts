@@ -1,4 +1,4 @@
-/** Wrong use of `plenum/testing`, the Vault server for tests. */
+/** Error codes for incorrect use of `plenum/testing`, the Vault server for tests. */
 export const TESTING = {
   'testing-hub': {
     happened:

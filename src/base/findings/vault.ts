@@ -1,4 +1,4 @@
-/** Failed requests to any Vault, including the embedded server. */
+/** Error codes for failed requests to any Vault, including the embedded server. */
 export const VAULT = {
   'vault-unreachable': {
     happened: 'Vault cannot be reached, or the connection was lost',
