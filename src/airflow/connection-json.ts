@@ -24,7 +24,7 @@ import { parseUnambiguousUri } from './uri.ts'
 /** @throws {AirflowFormatError} 'airflow-json', 'airflow-extra', or 'airflow-uri' for the URI in it. */
 export function parseConnectionJson(connId: string, json: Sensitive<string>): Connection {
   const record = parseJsonText(json.reveal())?.value
-  if (!isJsonObject(record)) throw refused(connId, 'is not a JSON object')
+  if (!isJsonObject(record)) throw refused(connId, 'is not a valid JSON object')
   const unknown = Object.keys(record).filter((key) => !KEYS.includes(key))
   if (unknown.length > 0) throw refused(connId, describeUnknown(unknown))
   if (!isFalsy(record['uri'])) return inUri(connId, record)
@@ -52,15 +52,15 @@ function describeUnknown(unknown: readonly string[]): string {
   const bare = (key: string): string => key.toLowerCase().replaceAll(/[\s_-]/g, '')
   const meant = KEYS.filter((key) => unknown.some((one) => bare(one) === bare(key)))
   return meant.length === 0
-    ? `has a key that is none of ${KEYS.join(', ')}`
-    : `has keys that no connection has: did you mean ${meant.join(', ')}?`
+    ? `has an unknown key (valid keys: ${KEYS.join(', ')})`
+    : `has unknown keys: did you mean ${meant.join(', ')}?`
 }
 
 function inUri(connId: string, record: JsonObject): Connection {
   const { uri = null, description: _, ...fields } = record
-  if (typeof uri !== 'string') throw refused(connId, 'has a uri that is not text')
+  if (typeof uri !== 'string') throw refused(connId, 'has a uri that is not a string')
   if (Object.values(fields).some((value) => !isFalsy(value))) {
-    throw refused(connId, 'has a uri and other fields, but Airflow accepts only one of the two')
+    throw refused(connId, 'has both a uri and other fields, but Airflow accepts only one or the other')
   }
   return { ...parseUnambiguousUri(connId, sensitive(uri)), description: textOf(connId, record, 'description') }
 }
@@ -74,7 +74,7 @@ function textOf(connId: string, record: JsonObject, field: (typeof CONNECTION_FI
   const value = record[field]
   if (value === undefined || value === null) return undefined
   if (typeof value === 'string') return value
-  throw refused(connId, `has a ${field} that is not text`, `write the ${field} as a string, in quotes`)
+  throw refused(connId, `has a ${field} that is not a string`, `write the ${field} as a string, in quotes`)
 }
 
 function portOf(connId: string, value: Json | undefined): number | undefined {
@@ -88,9 +88,9 @@ function extraOf(connId: string, value: Json | undefined): Sensitive<JsonObject>
   if (value === undefined || isFalsy(value)) return undefined
   const parsed = typeof value === 'string' ? parseJsonText(value)?.value : value
   if (isJsonObject(parsed)) return sensitive(parsed)
-  throw new AirflowFormatError('airflow-extra', connId, 'its extra is not a JSON object')
+  throw new AirflowFormatError('airflow-extra', connId, 'the extra is not a JSON object')
 }
 
 function refused(connId: string, what: string, hint?: string): AirflowFormatError {
-  return new AirflowFormatError('airflow-json', connId, `its JSON form ${what}`, hint)
+  return new AirflowFormatError('airflow-json', connId, `the connection JSON ${what}`, hint)
 }

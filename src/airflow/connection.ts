@@ -47,7 +47,7 @@ export function normalizeConnType(type: string): string {
 
 /** Describes the normalised type without repeating what was written: it may be a secret in the wrong place. */
 export function normalizedTypeText(type: string): string {
-  return type === 'postgresql' ? 'postgres' : 'the same with "_" for each "-"'
+  return type === 'postgresql' ? 'postgres' : 'the same name with "_" instead of "-"'
 }
 
 export function isJsonObject(value: Json | undefined): value is JsonObject {

@@ -83,9 +83,9 @@ export function readSections(text: string): ReadonlyMap<string, ReadonlyMap<stri
 function broken(path: string, section: string, option: string): AirflowDatabaseError {
   return new AirflowDatabaseError(
     'import-airflow-cfg',
-    `${path}: the value of [${section}] ${option} has a "%" that Airflow cannot read`,
+    `${path}: the value of [${section}] ${option} contains a "%" that Airflow cannot parse`,
     {
-      hint: 'write %% for every % in airflow.cfg, also in a percent-encoded password',
+      hint: 'write every % in airflow.cfg as %%, even in a percent-encoded password',
     },
   )
 }

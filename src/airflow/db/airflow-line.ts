@@ -58,17 +58,17 @@ export function airflowLines(catalogue: Catalogue): AirflowLines {
   const known = revision === undefined ? undefined : HEADS.get(revision)
   if (known !== undefined) {
     const text = `Airflow ${known.join(' or ')}`
-    return { text, fact: `${text} by its revision ${revision}`, lines: known }
+    return { text, fact: `${text} (detected from revision ${revision})`, lines: known }
   }
   const columns = byColumns(catalogue)
-  const unknown = revision === undefined ? '' : `; its revision ${shown(revision)} is not known to Plenum`
-  return { ...columns, fact: `${columns.text} by its columns${unknown}` }
+  const unknown = revision === undefined ? '' : `; revision ${shown(revision)} is unknown to Plenum`
+  return { ...columns, fact: `${columns.text} (detected from table columns${unknown})` }
 }
 
 function byColumns({ connection, variable }: Catalogue): Omit<AirflowLines, 'fact'> {
   const has = (column: string): boolean => connection.includes(column)
   if (connection.includes('team_name') !== variable.includes('team_name'))
-    return { text: 'Airflow of an unknown version', lines: [] }
+    return { text: 'unknown Airflow version', lines: [] }
   if (has('team_name')) return { text: 'Airflow 3.2 or newer', lines: ['3.2', '3.3'] }
   if (has('team_id')) return { text: 'Airflow 3.1', lines: ['3.1'] }
   return has('description') && has('is_extra_encrypted')

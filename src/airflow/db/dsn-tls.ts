@@ -83,13 +83,9 @@ function isTrue(query: URLSearchParams, name: string): boolean {
 }
 
 function unknownMode(name: string, modes: ReadonlyMap<string, TlsMode>): AirflowDatabaseError {
-  return new AirflowDatabaseError(
-    'import-dsn',
-    `the database URL cannot be used: its ${name} is not one that the driver knows`,
-    {
-      hint: `it is one of ${[...modes.keys()].join(', ')}`,
-    },
-  )
+  return new AirflowDatabaseError('import-dsn', `cannot use the database URL: unsupported ${name} value`, {
+    hint: `use one of: ${[...modes.keys()].join(', ')}`,
+  })
 }
 
 /** The contents of the files that the URL names. @throws {AirflowDatabaseError} 'import-database-tls' */
@@ -107,9 +103,9 @@ function readPem(what: string, path: string): string {
   } catch (cause) {
     throw new AirflowDatabaseError(
       'import-database-tls',
-      `the ${what} file of the database URL cannot be read: ${path}`,
+      `cannot read the ${what} file specified in the database URL: ${path}`,
       {
-        hint: 'is the path right here, outside of the container that Airflow runs in?',
+        hint: "check that the path is valid on this machine, not only inside Airflow's container",
         cause,
       },
     )

@@ -87,14 +87,14 @@ const URL_PARTS =
  */
 export function readDsn(dsn: Sensitive<string>): Dsn {
   const parts = URL_PARTS.exec(dsn.reveal().trim())?.groups
-  if (parts === undefined) throw refused('it is not a URL such as postgresql://user:password@host:5432/airflow')
+  if (parts === undefined) throw refused('expected a URL such as postgresql://user:password@host:5432/airflow')
   const kind = KINDS.get((parts['name'] ?? '').split('+', 1)[0]?.toLowerCase() ?? '')
-  if (kind === undefined) throw refused('its scheme is not one of postgresql, mysql and sqlite')
+  if (kind === undefined) throw refused('the scheme must be postgresql, mysql or sqlite')
   if (parts['query']?.includes('@') === true) throw spilled('query')
   const query = new URLSearchParams(parts['query'] ?? '')
   if (kind === 'sqlite') return sqliteDsn(parts, query)
   const database = parts['database'] || query.get('dbname') || query.get('database') || ''
-  if (database === '') throw refused('it names no database after the host')
+  if (database === '') throw refused('missing database name after the host')
   if (/[@\s\p{Cc}]/u.test(database)) throw spilled('database')
   return {
     kind,
@@ -148,7 +148,7 @@ function portOf(text: string | undefined, fallback: number): number {
   if (text === undefined || text === '') return fallback
   const port = /^\d{1,5}$/.test(text) ? Number(text) : 0
   if (port < 1 || port > 65_535) {
-    throw refused('what follows the host and ":" is no port; is a ":", "/" or "@" in the password not percent-encoded?')
+    throw refused('invalid port after the host; check that any ":", "/" or "@" in the password is percent-encoded')
   }
   return port
 }
@@ -160,10 +160,10 @@ function credential(text: string | undefined, otherwise: string | null): string 
 function sqliteDsn(parts: Parts, query: URLSearchParams): SqliteDsn {
   const { user, host, v6, port, database = '' } = parts
   if (user !== undefined || (host ?? '') !== '' || v6 !== undefined || port !== undefined) {
-    throw refused('a SQLite URL has three slashes before the path, four when the path is absolute')
+    throw refused('a SQLite URL needs three slashes before a relative path, or four for an absolute path')
   }
   const path = query.get('uri') === 'true' ? database.replace(/^file:/, '') : database
-  if (path === '' || path === ':memory:') throw refused('it is a database in memory, which no other process can read')
+  if (path === '' || path === ':memory:') throw refused('Plenum cannot read an in-memory database of another process')
   return { kind: 'sqlite', path: resolve(path) }
 }
 
@@ -185,12 +185,12 @@ export function nameOf({ kind, path, port }: Endpoint): string {
 
 function spilled(part: string): AirflowDatabaseError {
   return refused(
-    `its ${part} holds characters that no ${part} has; is a special character in the password not percent-encoded?`,
+    `the ${part} contains invalid characters; check that special characters in the password are percent-encoded`,
   )
 }
 
 function refused(what: string): AirflowDatabaseError {
-  return new AirflowDatabaseError('import-dsn', `the database URL cannot be used: ${what}`, {
+  return new AirflowDatabaseError('import-dsn', `cannot use the database URL: ${what}`, {
     hint: 'write "@" in a password as %40, "/" as %2F, ":" as %3A and "%" as %25',
   })
 }

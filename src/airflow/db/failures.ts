@@ -99,9 +99,9 @@ export function failureOf(error: unknown, attempt: Attempt): AirflowDatabaseErro
     const suffix = code === undefined ? '' : ` (${code})`
     return new AirflowDatabaseError(
       'import-database-failed',
-      `${attempt.label}: the database refused what Plenum asked${suffix}`,
+      `${attempt.label}: the database rejected the request${suffix}`,
       {
-        hint: 'its own log says more; the tables may be those of an Airflow that Plenum does not know',
+        hint: "check the database server's log; the tables may belong to an Airflow version that Plenum does not support",
       },
     )
   }
@@ -134,27 +134,27 @@ interface FailureMessage {
 const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> = {
   refused: () => ({
     code: 'import-database-refused',
-    text: 'nothing answers there',
-    hint: 'is the database running, and can it be reached from this machine? in Compose its port must be published',
+    text: 'cannot connect to the server',
+    hint: 'check that the database is running and reachable from this machine; with Compose, its port must be published',
   }),
   host: () => ({
     code: 'import-database-host',
-    text: 'the host is not known',
-    hint: 'a name of a Compose service or a Kubernetes one works only inside; use the address it has from here',
+    text: 'unknown host',
+    hint: 'use an address that works from this machine; Compose and Kubernetes service names resolve only inside their network',
   }),
   timeout: () => ({
     code: 'import-database-timeout',
-    text: 'no answer in time',
-    hint: 'a firewall may drop what is sent, or a lock may hold the tables',
+    text: 'timed out waiting for the database',
+    hint: 'check whether a firewall is dropping the traffic or the tables are locked',
   }),
   login: () => ({
     code: 'import-database-login',
-    text: 'the database does not let this user in',
-    hint: 'check user and password in the URL (percent-encoded?), and whether the server takes this user from this machine',
+    text: 'login failed',
+    hint: 'check that the user and password in the URL are correct and percent-encoded, and that the user may log in from this machine',
   }),
   origin: () => ({
     code: 'import-database-login',
-    text: 'the database does not let this user in from this machine',
+    text: 'this user is not allowed to log in from this machine',
     hint: "check pg_hba.conf (PostgreSQL) or the account's host (MySQL), and whether the server requires TLS",
   }),
   locked: () => ({
@@ -174,32 +174,32 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
   }),
   unknown: () => ({
     code: 'import-database-unknown',
-    text: 'the server has no database of this name',
-    hint: 'check what follows the last "/" of the URL',
+    text: 'the database does not exist on this server',
+    hint: 'check the database name after the last "/" in the URL',
   }),
   tls: () => ({
     code: 'import-database-tls',
-    text: 'the server and the URL do not agree about TLS',
-    hint: 'sslmode and sslrootcert (PostgreSQL) or ssl_mode and ssl_ca (MySQL) in the URL decide about it',
+    text: "the TLS settings in the URL do not match the server's",
+    hint: 'check sslmode and sslrootcert (PostgreSQL) or ssl_mode and ssl_ca (MySQL) in the URL',
   }),
   'no-tls': (attempt) => MESSAGES.tls(attempt),
   permission: (attempt) => ({
     code: 'import-database-permission',
-    text: `this user may not ${attempt.access === 'read' ? 'read' : 'change'} Airflow's tables`,
+    text: `this user does not have permission to ${attempt.access === 'read' ? 'read' : 'change'} Airflow's tables`,
     hint: grants(attempt),
   }),
   tables: (attempt) => ({
     code: 'import-database-tables',
-    text: 'there are no tables "connection" and "variable"',
+    text: 'tables "connection" and "variable" not found',
     hint:
       attempt.schema === undefined
-        ? 'is this the database of Airflow? has `airflow db migrate` run? for another schema than the default give --schema'
-        : 'is this the database and the schema of Airflow? has `airflow db migrate` run?',
+        ? "check that this is Airflow's database and that `airflow db migrate` has run; for a non-default schema, pass --schema"
+        : "check that this is Airflow's database and schema, and that `airflow db migrate` has run",
   }),
   columns: () => ({
     code: 'import-database-columns',
-    text: 'the tables have lost or lack columns that every Airflow has',
-    hint: 'is a migration of Airflow running? otherwise these are not its tables',
+    text: 'the tables are missing columns that every Airflow version has',
+    hint: "check whether an Airflow migration is running; if not, these are not Airflow's tables",
   }),
   busy: () => ({
     code: 'import-database-busy',
@@ -208,18 +208,18 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
   }),
   'read-only': () => ({
     code: 'import-database-read-only',
-    text: 'the database accepts no changes',
-    hint: 'it is a replica, or set to read-only; name the primary one',
+    text: 'the database is read-only',
+    hint: 'connect to the primary; this server is a replica or is set to read-only',
   }),
   lost: () => ({
     code: 'import-database-lost',
     text: 'the connection was lost',
-    hint: 'the database was restarted, or something between closed the connection; try again',
+    hint: 'try again; the database may have restarted, or a proxy or firewall closed the connection',
   }),
   changed: () => ({
     code: 'finish-row-changed',
-    text: 'another row has the id or the name of one that should be restored; nothing was changed',
-    hint: 'rename or delete the new one in Airflow first',
+    text: 'cannot restore a row, because another row has the same id or name; nothing was changed',
+    hint: 'rename or delete the new entry in Airflow first',
   }),
 }
 
@@ -228,16 +228,17 @@ const WRITE_GRANTS = 'SELECT, INSERT, UPDATE, DELETE'
 
 /** Rights on these two tables are enough. The other tables only tell the names of teams and the version of Airflow. */
 function grants({ access, schema, label }: Attempt): string {
-  const rights = access === 'read' ? READ_GRANTS : WRITE_GRANTS
-  if (label.startsWith('SQLite')) return 'read as the user of Airflow, or give this one rights on the file'
+  const privileges = access === 'read' ? READ_GRANTS : WRITE_GRANTS
+  if (label.startsWith('SQLite'))
+    return "run the command as Airflow's user, or give the current user access to the file"
   if (label.startsWith('MySQL')) {
     const tables = ['connection', 'variable'].map(
-      (table) => `GRANT ${rights} ON \`${schema ?? 'airflow'}\`.\`${table}\` TO …`,
+      (table) => `GRANT ${privileges} ON \`${schema ?? 'airflow'}\`.\`${table}\` TO …`,
     )
-    return `its owner grants it: ${tables.join('; ')}`
+    return `ask the database owner to run: ${tables.join('; ')}`
   }
   const place = schema ?? 'public'
-  return `its owner grants it: GRANT USAGE ON SCHEMA "${place}" TO …; GRANT ${rights} ON "${place}".connection, "${place}".variable TO …`
+  return `ask the database owner to run: GRANT USAGE ON SCHEMA "${place}" TO …; GRANT ${privileges} ON "${place}".connection, "${place}".variable TO …`
 }
 
 /** Rejects with 'import-database-timeout', after `onTimeout` has cut the connection. */

@@ -55,7 +55,7 @@ export async function airflowHomeSettings(options: AirflowHomeOptions): Promise<
       'import-airflow-secret-setting',
       `${url.where} reads the database URL from Airflow's secrets backend`,
       {
-        hint: 'name the database with --dsn, and the Fernet keys with --fernet-key-file',
+        hint: 'specify the database with --dsn and the Fernet keys with --fernet-key-file',
       },
     )
   }
@@ -66,8 +66,8 @@ export async function airflowHomeSettings(options: AirflowHomeOptions): Promise<
     urlFrom: url.kind === 'value' ? url.where : undefined,
     fernetKeys: keys.kind === 'value' ? keys.value : undefined,
     facts: [
-      ...(text === undefined ? [`no ${configPath}`] : []),
-      `database from ${url.kind === 'value' ? url.where : "Airflow's default"}`,
+      ...(text === undefined ? [`${configPath} not found`] : []),
+      `database URL from ${url.kind === 'value' ? url.where : "Airflow's default"}`,
       keysFact(keys),
     ],
   }
@@ -96,11 +96,11 @@ type Setting =
 function keysFact(keys: Setting): string {
   switch (keys.kind) {
     case 'value':
-      return keys.value.reveal() === '' ? `no Fernet key, says ${keys.where}` : `Fernet keys from ${keys.where}`
+      return keys.value.reveal() === '' ? `no Fernet key (${keys.where} is empty)` : `Fernet keys from ${keys.where}`
     case 'secret':
-      return `${keys.where} reads the Fernet key from Airflow's secrets backend, where Plenum does not look: give it with --fernet-key-file`
+      return `${keys.where} reads the Fernet key from Airflow's secrets backend, which Plenum does not read: pass --fernet-key-file`
     case 'none':
-      return 'no Fernet key found: give it with --fernet-key-file'
+      return 'no Fernet key found: pass --fernet-key-file'
   }
 }
 

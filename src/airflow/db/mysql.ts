@@ -153,9 +153,9 @@ function isAddress(host: string): boolean {
 function needsName({ label }: Attempt): AirflowDatabaseError {
   return new AirflowDatabaseError(
     'import-database-tls',
-    `${label}: an address cannot be checked against a certificate here`,
+    `${label}: cannot verify the server certificate when connecting by IP address`,
     {
-      hint: 'write the name of the host that is in its certificate',
+      hint: "use the host name from the server's certificate in the URL",
     },
   )
 }

@@ -9,7 +9,7 @@
 export const NOTIFY_CHANNEL = 'plenum_sync'
 
 /** Run once by the owner of the tables; `SET search_path` first where they are not in the default schema. */
-export const NOTIFY_SQL: string = `-- tells plenum sync when connections or variables change; safe to run again
+export const NOTIFY_SQL: string = `-- notifies plenum sync when connections or variables change; safe to run again
 BEGIN;
 CREATE OR REPLACE FUNCTION plenum_sync_notify() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN

@@ -110,7 +110,7 @@ class OpenDatabase implements AirflowDatabase {
     if (this.#access !== 'write') {
       throw new AirflowDatabaseError(
         'import-database-read-only',
-        `${this.target.label}: it was opened for reading alone`,
+        `${this.target.label}: the database was opened read-only`,
       )
     }
     if (changes.length === 0) return

@@ -24,12 +24,12 @@ export async function postgresCatalogue(session: Session, attempt: Attempt): Pro
   const own = all.filter((column) => column.schema === schema)
   const readable = (table: string): string[] =>
     own.filter((column) => column.table === table && column.readable).map(({ column }) => column)
-  const isShut = (['connection', 'variable'] as const).some((table) =>
+  const isDenied = (['connection', 'variable'] as const).some((table) =>
     own.some(
       (column) => column.table === table && !column.readable && ['id', ...KNOWN_COLUMNS[table]].includes(column.column),
     ),
   )
-  if (isShut) throw failed('permission', { ...attempt, schema })
+  if (isDenied) throw failed('permission', { ...attempt, schema })
   const hasTeams = readable('team').includes('id') && readable('team').includes('name')
   return {
     schema,
@@ -85,7 +85,7 @@ function defaultSchema(all: readonly FoundColumn[], attempt: Attempt): string {
     'import-database-tables',
     `${attempt.label}: Airflow's tables are not in the default schema`,
     {
-      hint: `give the schema with --schema; tables of these names are in ${names}`,
+      hint: `pass --schema; tables with these names exist in ${names}`,
     },
   )
 }

@@ -47,9 +47,13 @@ export async function copyDatabase(
     const isSettled = before.isWal || Date.now() - before.writtenAt > SETTLE_MS
     if (isSettled && (await isCopied(source, copy, before, label))) return before.state
     if (Date.now() > giveUpAt) {
-      throw new AirflowDatabaseError('import-database-busy', `${label}: it is written to all the time`, {
-        hint: 'try again in a moment, or stop the scheduler for it',
-      })
+      throw new AirflowDatabaseError(
+        'import-database-busy',
+        `${label}: cannot make a consistent copy, because the database is being written to continuously`,
+        {
+          hint: 'try again in a moment, or stop the scheduler first',
+        },
+      )
     }
     await sleep(SETTLE_MS)
   }
@@ -116,20 +120,20 @@ function realPath(path: string, label: string): string {
 }
 
 function notDatabase(label: string): AirflowDatabaseError {
-  return new AirflowDatabaseError('import-database-file', `${label}: this is no SQLite database`, {
-    hint: 'is the path right?',
+  return new AirflowDatabaseError('import-database-file', `${label}: not a SQLite database`, {
+    hint: 'check the path',
   })
 }
 
 function unreadable(cause: unknown, label: string): AirflowDatabaseError {
   if (isSystemError(cause, 'EACCES') || isSystemError(cause, 'EPERM')) {
-    return new AirflowDatabaseError('import-database-permission', `${label}: you may not read it`, {
-      hint: 'run this as the user of Airflow, or give this user the right to read the file',
+    return new AirflowDatabaseError('import-database-permission', `${label}: permission denied`, {
+      hint: "run the command as Airflow's user, or give the current user read access to the file",
       cause,
     })
   }
-  return new AirflowDatabaseError('import-database-file', `${label}: it cannot be read`, {
-    hint: 'is there such a file? Airflow makes it with `airflow db migrate`',
+  return new AirflowDatabaseError('import-database-file', `${label}: cannot read the file`, {
+    hint: 'check that the file exists; `airflow db migrate` creates it',
     cause,
   })
 }

@@ -87,7 +87,7 @@ export async function writeSqlite(changes: readonly RowChange[], shape: Shape, o
     'import-database-failed',
     `${attempt.label}: SQLite could not make the changes; nothing was changed`,
     {
-      hint: 'is the disk full, or the file damaged?',
+      hint: 'check whether the disk is full or the file is corrupt',
     },
   )
 }
@@ -98,9 +98,9 @@ const SLACK_MS = 60_000
 function noPython({ label }: Attempt): AirflowDatabaseError {
   return new AirflowDatabaseError(
     'import-database-python',
-    `${label}: nothing was changed, as there is no python3 with SQLite to change it with`,
+    `${label}: python3 with SQLite support is required but was not found; nothing was changed`,
     {
-      hint: 'Airflow may have the file open, and python3 knows its locks; run this where Airflow runs, or install python3',
+      hint: "install python3 or run the command where Airflow runs; Plenum needs it to respect Airflow's locks on the file",
     },
   )
 }

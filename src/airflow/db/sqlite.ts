@@ -76,8 +76,8 @@ export class SqliteEngine implements Engine {
       const state = await copyDatabase(path, file, attempt.label, timeoutMs)
       const { Database } = (await import('node-sqlite3-wasm')).default
       const database = new Database(file, { readOnly: true, fileMustExist: true })
-      const said = database.get('PRAGMA encoding')?.['encoding']
-      const encoding = typeof said === 'string' ? said : 'UTF-8'
+      const reported = database.get('PRAGMA encoding')?.['encoding']
+      const encoding = typeof reported === 'string' ? reported : 'UTF-8'
       rmSync(file)
       this.#copy = { folder, database, decode: textDecoder(encoding.toLowerCase()), state }
       return this.#copy

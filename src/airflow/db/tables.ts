@@ -69,9 +69,7 @@ export function shapeOf(catalogue: Catalogue, attempt: Attempt): Shape {
     facts: [
       airflow.fact,
       ...unknownFacts(catalogue),
-      ...(needsTeams && !catalogue.hasTeams
-        ? ['table "team" cannot be read: teams of rows are not known by name']
-        : []),
+      ...(needsTeams && !catalogue.hasTeams ? ['cannot read table "team", so team names are unknown'] : []),
     ],
   }
 }

@@ -22,11 +22,11 @@ export function askedSpellings(files: readonly DagFile[], ids: readonly string[]
   const keys = new Map<string, Map<string, string>>()
   for (const { path, text } of files) {
     for (const { id, isKey } of askedIn(path, text)) {
-      const capitals = id.toUpperCase()
-      if (!wanted.has(capitals)) continue
+      const upper = id.toUpperCase()
+      if (!wanted.has(upper)) continue
       const all = isKey ? keys : asked
-      const spellings = all.get(capitals) ?? new Map<string, string>()
-      all.set(capitals, spellings)
+      const spellings = all.get(upper) ?? new Map<string, string>()
+      all.set(upper, spellings)
       if (!spellings.has(id)) spellings.set(id, path)
     }
   }

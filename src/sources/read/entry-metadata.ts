@@ -42,15 +42,13 @@ function ofOthers(all: readonly CustomMetadata[], taken: readonly string[]): Ent
   const wanted = [...given].filter(([key]) => !taken.includes(key))
   const fitting = wanted.filter(([key, value]) => isTaken(key, MAX_KEY_BYTES) && isTaken(value, MAX_BYTES))
   const kept = fitting.slice(0, Math.max(0, MAX_KEYS - taken.length))
-  const limits = `Vault keeps ${MAX_KEY_BYTES} bytes of a key and ${MAX_BYTES} visible ones of a value`
+  const limits = `Vault allows ${MAX_KEY_BYTES} bytes per key and ${MAX_BYTES} bytes of printable characters per value`
   const left = [
     { lost: wanted.filter((one) => !fitting.includes(one)), why: limits },
-    { lost: fitting.slice(kept.length), why: "Vault keeps 64 keys, Plenum's own among them" },
+    { lost: fitting.slice(kept.length), why: "Vault allows 64 keys, including Plenum's own" },
   ]
   const notes = left.flatMap(({ lost, why }): Note[] =>
-    lost.length === 0
-      ? []
-      : [{ kind: 'kept-aside', text: `its custom metadata ${named(lost)} is not imported: ${why}` }],
+    lost.length === 0 ? [] : [{ kind: 'kept-aside', text: `custom metadata ${named(lost)} is not imported: ${why}` }],
   )
   return { metadata: Object.fromEntries(kept), notes }
 }
@@ -78,11 +76,11 @@ function described(all: readonly Pick<FoundEntry, 'kind' | 'description' | 'team
     const kept = cut(line)
     if (kept !== '') metadata[key] = kept
     if (kept !== line)
-      notes.push({ kind: 'kept-aside', text: `its ${key} is cut to ${MAX_BYTES} bytes, which Vault keeps of it` })
+      notes.push({ kind: 'kept-aside', text: `the ${key} is truncated to Vault's limit of ${MAX_BYTES} bytes` })
     else if (line !== text.trim())
       notes.push({
         kind: 'kept-aside',
-        text: `line breaks and control characters of its ${key} become blanks in Vault`,
+        text: `line breaks and control characters in the ${key} are replaced with spaces in Vault`,
       })
   }
   return { metadata, notes }

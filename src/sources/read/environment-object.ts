@@ -26,8 +26,8 @@ export function environmentObject(
   notes: readonly Note[],
 ): EnvironmentObject {
   if (value.reveal().includes('\0')) {
-    const text = 'its value holds a NUL byte, which no environment variable can carry'
-    return refused('import-bad-line', name, origin, text, 'remove the byte from the source')
+    const text = 'the value contains a NUL byte, which is not allowed in an environment variable'
+    return refused('import-bad-line', name, origin, text, 'remove the NUL byte from the source')
   }
   if (/^AIRFLOW__[^_].*?__/.test(name)) return { kind: 'setting', finding: settingFinding(name, value, origin) }
   const address = addressOf(name)
@@ -81,13 +81,13 @@ function addressOf(name: string): Address | undefined {
   const team = groups?.['team']?.toLowerCase()
   const notes: Note[] = []
   if (name !== name.toUpperCase()) {
-    const text = `Airflow looks for ${name.toUpperCase()} and never finds ${name}`
+    const text = `Airflow never reads ${name}, because it looks for ${name.toUpperCase()}`
     notes.push({ kind: 'normalised', text })
   }
   if (team !== undefined) {
     notes.push({
       kind: 'normalised',
-      text: `it is of team ${team} where Airflow runs with multi_team, and has the id ${`_${groups?.['team']}___${written}`.toLowerCase()} where not`,
+      text: `with multi_team enabled, this entry belongs to team ${team}; without it, Airflow reads it under the id ${`_${groups?.['team']}___${written}`.toLowerCase()}`,
     })
   }
   return { kind, name, id: written.toLowerCase(), team, notes }
@@ -99,10 +99,17 @@ function connectionObject(
   origin: Origin,
   notes: readonly Note[],
 ): EnvironmentObject {
-  if (id === '') return refused('import-id', name, origin, 'there is no connection id after the prefix', NAME_IT)
+  if (id === '')
+    return refused('import-id', name, origin, 'missing connection id after the AIRFLOW_CONN_ prefix', NAME_IT)
   if (value.reveal() === '') {
-    const text = 'it is empty, so Airflow finds no connection'
-    const finding = findingOf('import-bad-connection', id, origin, text, 'remove it from the source')
+    const text = 'the value is empty, so Airflow does not find this connection'
+    const finding = findingOf(
+      'import-bad-connection',
+      id,
+      origin,
+      text,
+      'remove the environment variable from the source',
+    )
     return { kind: 'finding', finding: { ...finding, severity: 'warning' } }
   }
   const written = readConnectionText(id, value)
@@ -129,7 +136,8 @@ function variableObject(
   origin: Origin,
   notes: readonly Note[],
 ): EnvironmentObject {
-  if (id === '') return refused('import-id', name, origin, 'there is no variable key after the prefix', NAME_IT)
+  if (id === '')
+    return refused('import-id', name, origin, 'missing variable key after the AIRFLOW_VAR_ prefix', NAME_IT)
   const data = storedVariable(value)
   const found = {
     kind: 'variable',
@@ -141,7 +149,7 @@ function variableObject(
   return { kind: 'found', found }
 }
 
-const NAME_IT = 'put it there, or remove the line'
+const NAME_IT = 'add a name after the prefix, or remove the line'
 
 function rest(data: Sensitive<JsonObject>, origin: Origin, notes: readonly Note[]): Omit<FoundEntry, 'kind' | 'id'> {
   return { data, description: undefined, team: undefined, origin, notes }

@@ -28,10 +28,10 @@ export function settingFinding(name: string, value: Sensitive<string>, { where }
     code: 'import-setting-secret',
     where,
     id: name,
-    text: `${name} holds a secret in clear text; it is Airflow's own configuration, and is not imported`,
+    text: `${name} contains a plaintext secret; it is an Airflow setting, so it is not imported`,
     hint: SENSITIVE_OPTIONS.has(option)
-      ? `let ${name}_CMD name a command that prints it`
-      : 'Airflow reads this option from no command: keep it in a place that only the deployment can read',
+      ? `set ${name}_CMD to a command that prints the secret`
+      : 'store the value where only the deployment can read it; Airflow has no _CMD variant of this option',
   }
 }
 
@@ -45,15 +45,15 @@ function backendFinding(name: string, where: string, option: string): Finding {
     code: 'import-setting-backend',
     where,
     id: name,
-    text: `${name} makes Airflow read ${option} from its secrets backend; it is not imported, and with Plenum's settings Airflow finds nothing there`,
-    hint: `name the secret that has it below airflow.options of plenum.yaml, as ${option}`,
+    text: `${name} makes Airflow read ${option} from its secrets backend; the option is not imported, and with Plenum's settings Airflow will not find it in the backend`,
+    hint: `add ${option} under airflow.options in plenum.yaml, and point it to the secret that contains the value`,
   }
 }
 
 /** The finding for a variable such as `FERNET_KEY`, from which many images and compose files fill Airflow's setting. */
 export function fernetKeyFinding(name: string, value: Sensitive<string>, { where }: Origin): Finding | undefined {
   const isKey = /fernet/i.test(name) && value.reveal().split(',').every(isFernetKey)
-  return isKey ? neededFinding(name, where, "is the Fernet key of Airflow's own database") : undefined
+  return isKey ? neededFinding(name, where, 'is the Fernet key of the Airflow metadata database') : undefined
 }
 
 /** 32 bytes in URL-safe base64. */
@@ -67,8 +67,8 @@ export function neededFinding(name: string, where: string, what: string): Findin
     code: 'import-setting-secret',
     where,
     id: name,
-    text: `${name} ${what}; it is not imported`,
-    hint: 'leave it where it is: Airflow needs it before it can ask Vault',
+    text: `${name} ${what}, so it is not imported`,
+    hint: 'leave the value where it is, because Airflow needs it before it can connect to Vault',
   }
 }
 

@@ -11,6 +11,6 @@ import type { Note } from './found.ts'
 
 export function keptTypeNotes(type: string): readonly Note[] {
   if (normalizeConnType(type) === type) return []
-  const text = `its type is stored unchanged; providers from 4.7.2 on read it from Vault as ${normalizedTypeText(type)}`
+  const text = `the type is stored unchanged, but provider 4.7.2 and later read it from Vault as ${normalizedTypeText(type)}`
   return [{ kind: 'normalised', text }]
 }

@@ -18,8 +18,8 @@ export function readLocatedJson({ shown, text, findings }: LocatedOptions): Yaml
     for (const { line, first } of reader.duplicates) {
       findings.push({
         ...at(shown, line, 1, 'import-duplicate-key'),
-        text: `this key is written twice in its object; the first is in line ${first}`,
-        hint: 'remove one of the two',
+        text: `duplicate key in this JSON object (first used on line ${first})`,
+        hint: 'remove one of the two keys',
       })
     }
     return node
@@ -28,7 +28,7 @@ export function readLocatedJson({ shown, text, findings }: LocatedOptions): Yaml
     findings.push({
       ...at(shown, error.line, error.column, 'import-json'),
       text: error.message,
-      hint: 'export it again, or correct it here',
+      hint: 'export the file again, or fix the JSON',
     })
     return undefined
   }
@@ -57,10 +57,10 @@ const PLAIN = /-?(?:\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|Infinity)|true|false|null|NaN
 
 /** What people add to JSON from other formats, by how it begins. */
 const FOREIGN = [
-  ['//', 'JSON allows no comments'],
-  ['/*', 'JSON allows no comments'],
-  ['#', 'JSON allows no comments'],
-  ['```', 'this is the ``` of Markdown, which is no part of the JSON'],
+  ['//', 'comments are not allowed in JSON'],
+  ['/*', 'comments are not allowed in JSON'],
+  ['#', 'comments are not allowed in JSON'],
+  ['```', 'unexpected Markdown code fence (```) in JSON'],
 ] as const
 
 type Point = Pick<Span, 'line' | 'column'>
@@ -86,16 +86,16 @@ class JsonReader {
 
   readAll(): YamlNode {
     this.#space()
-    if (this.#offset === this.#text.length) throw this.#problem('there is nothing in it')
+    if (this.#offset === this.#text.length) throw this.#problem('the JSON is empty')
     const node = this.#value()
     this.#space()
-    if (this.#offset < this.#text.length) throw this.#problem('there is text after the end of the JSON')
+    if (this.#offset < this.#text.length) throw this.#problem('unexpected text after the end of the JSON')
     return node
   }
 
   #value(): YamlNode {
     this.#depth += 1
-    if (this.#depth > DEEPEST) throw this.#problem(`this is nested deeper than ${DEEPEST} levels`)
+    if (this.#depth > DEEPEST) throw this.#problem(`the JSON is nested more than ${DEEPEST} levels deep`)
     const node = this.#nodeAt(this.#text.charAt(this.#offset))
     this.#depth -= 1
     return node
@@ -106,14 +106,14 @@ class JsonReader {
     if (first === '[') return this.#array()
     if (first === '"') return scalar(this.#string(), false)
     const plain = this.#match(PLAIN)
-    if (plain === undefined || plain === '') throw this.#problem('a value is expected here')
+    if (plain === undefined || plain === '') throw this.#problem('expected a JSON value')
     return scalar(plain, true)
   }
 
   #object(): YamlNode {
     const entries = new Map<string, YamlItem>()
     for (const start of this.#members('}')) {
-      if (this.#text.charAt(this.#offset) !== '"') throw this.#problem('a key in double quotes is expected here')
+      if (this.#text.charAt(this.#offset) !== '"') throw this.#problem('expected a key in double quotes')
       const name = this.#string()
       this.#space()
       this.#take(':')
@@ -146,7 +146,8 @@ class JsonReader {
       if (this.#text.charAt(this.#offset) === end) break
       this.#take(',')
       this.#space()
-      if (this.#text.charAt(this.#offset) === end) throw this.#problem(`JSON allows no comma before this "${end}"`)
+      if (this.#text.charAt(this.#offset) === end)
+        throw this.#problem(`trailing comma before "${end}" is not allowed in JSON`)
     }
     this.#offset += 1
   }
@@ -159,16 +160,15 @@ class JsonReader {
       while (this.#text.charAt(first - 1) === '\\') first -= 1
       if ((end - first) % 2 === 1) continue
       const value = parseJsonText(this.#text.slice(start, end + 1))?.value
-      if (typeof value !== 'string')
-        throw this.#problem('a text holds a line break or an escape that JSON does not have')
+      if (typeof value !== 'string') throw this.#problem('a JSON string contains a line break or an invalid escape')
       this.#offset = end + 1
       return value
     }
-    throw this.#problem('the text that begins here has no closing quote')
+    throw this.#problem('unterminated JSON string: missing closing quote')
   }
 
   #take(sign: string): void {
-    if (this.#text.charAt(this.#offset) !== sign) throw this.#problem(`a "${sign}" is expected here`)
+    if (this.#text.charAt(this.#offset) !== sign) throw this.#problem(`expected "${sign}"`)
     this.#offset += 1
   }
 

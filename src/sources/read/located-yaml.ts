@@ -51,29 +51,31 @@ export function readLocatedYaml({
   }
   const lines = new LineCounter()
   const { tokens, beginnings } = parse(text, lines)
-  const finding = (offset: number, code: Finding['code'], said: string, hint: string): Finding => {
+  const finding = (offset: number, code: Finding['code'], message: string, hint: string): Finding => {
     const { line, col } = lines.linePos(offset)
-    return { severity: 'error', code, where: `${shown}:${line}:${col}`, id: undefined, text: said, hint }
+    return { severity: 'error', code, where: `${shown}:${line}:${col}`, id: undefined, text: message, hint }
   }
   const deep = tooDeep(tokens)
   if (deep !== undefined) {
-    findings.push(finding(deep, 'import-yaml-size', `this is nested deeper than ${DEEPEST} levels`, FLATTEN))
+    findings.push(finding(deep, 'import-yaml-size', `the YAML is nested more than ${DEEPEST} levels deep`, FLATTEN))
     return []
   }
   return compose(tokens).flatMap((document) => {
     const [error] = document.errors
     if (error !== undefined) {
       const odd = noBreakSpace(text)
-      const said = odd === undefined ? (PROBLEMS[error.code] ?? 'the YAML is not well formed here') : NO_BREAK_SPACE
-      findings.push(finding(odd ?? error.pos[0], 'import-yaml', said, 'correct it; nothing of this document was read'))
+      const message = odd === undefined ? (PROBLEMS[error.code] ?? 'invalid YAML syntax') : NO_BREAK_SPACE
+      findings.push(
+        finding(odd ?? error.pos[0], 'import-yaml', message, 'fix the YAML; the whole document was skipped'),
+      )
       return []
     }
     const tree = new Tree(lines, hasNamesAlone, beginnings)
     try {
       const node = tree.root(document)
       for (const { offset, first } of tree.duplicates) {
-        const said = `this key is written twice in its mapping; the first is in line ${first}, and this one is used`
-        findings.push(finding(offset, 'import-duplicate-key', said, 'remove one of the two'))
+        const message = `duplicate key in this mapping (first used on line ${first}); the later value is used`
+        findings.push(finding(offset, 'import-duplicate-key', message, 'remove one of the two keys'))
       }
       for (const offset of tree.namesAlone) findings.push(finding(offset, 'import-yaml', NO_COLON, QUOTE))
       return [node]
@@ -92,9 +94,9 @@ function tooLong(shown: string, text: string): Finding | undefined {
   let count = 0
   for (let at = text.indexOf('\n'); at !== -1; at = text.indexOf('\n', at + 1)) count += 1
   if (count <= MAX_LINES) return undefined
-  const said = `it has more than ${MAX_LINES} lines of YAML; nothing of it was read`
-  const hint = 'split it into several files'
-  return { severity: 'error', code: 'import-yaml-size', where: shown, id: undefined, text: said, hint }
+  const message = `the file was skipped, because it has more than ${MAX_LINES} lines of YAML`
+  const hint = 'split the file into smaller files'
+  return { severity: 'error', code: 'import-yaml-size', where: shown, id: undefined, text: message, hint }
 }
 
 function compose(tokens: readonly CST.Token[]): Document.Parsed[] {
@@ -165,20 +167,20 @@ function takeBatch(block: Block, depth: number, lines: LineCounter, beginnings: 
   return true
 }
 
-const NO_BREAK_SPACE = 'this is a no-break space instead of a normal one; to YAML it is a letter'
-const NO_COLON = 'no colon follows this key, which is passed over'
-const QUOTE = 'inside of { } a text with a comma in it needs quotes'
-const FLATTEN = 'no file that people write needs that; nothing of it was read'
+const NO_BREAK_SPACE = 'found a no-break space, which YAML does not treat as whitespace'
+const NO_COLON = 'key ignored, because no colon follows it'
+const QUOTE = 'quote any value inside { } that contains a comma'
+const FLATTEN = 'simplify the YAML; the whole document was skipped'
 
 /** What is wrong, by the parser's code. The parser's own messages quote the text. */
 const PROBLEMS: Readonly<Record<string, string>> = {
-  BAD_ALIAS: 'an alias names no anchor, or is not allowed here',
-  BAD_INDENT: 'the indentation is wrong here',
-  BLOCK_AS_IMPLICIT_KEY: 'this is a key of several lines; is a colon or a line break missing above?',
-  MISSING_CHAR: 'a closing quote, bracket or comma is missing here',
-  MULTILINE_IMPLICIT_KEY: 'a key runs over several lines here; is a colon missing?',
+  BAD_ALIAS: 'this YAML alias has no anchor or is not allowed here',
+  BAD_INDENT: 'wrong indentation',
+  BLOCK_AS_IMPLICIT_KEY: 'unexpected multi-line key; check for a missing colon or line break above',
+  MISSING_CHAR: 'missing closing quote, bracket or comma',
+  MULTILINE_IMPLICIT_KEY: 'a key spans several lines; check for a missing colon',
   TAB_AS_INDENT: 'this line is indented with a tab, and YAML allows only spaces',
-  UNEXPECTED_TOKEN: 'YAML does not allow this here; does a text need quotes?',
+  UNEXPECTED_TOKEN: 'unexpected YAML token; check whether the value needs quotes',
 }
 
 /** Ends the recursion. It is caught in this file. */
@@ -271,12 +273,19 @@ class Tree {
     if (anchored !== undefined && anchored !== 'open') {
       this.#added += anchored.size
       if (this.#added <= MAX_ADDED) return anchored
-      const said = `the aliases of this document stand for more than ${MAX_ADDED} values`
-      throw new YamlProblem('import-yaml-size', offset, said, FLATTEN)
+      const message = `the aliases in this document expand to more than ${MAX_ADDED} values`
+      throw new YamlProblem('import-yaml-size', offset, message, FLATTEN)
     }
-    const said =
-      anchored === 'open' ? 'an alias is inside the value that it refers to' : 'an alias names no anchor above it'
-    throw new YamlProblem('import-yaml', offset, said, 'write it out; nothing of this document was read')
+    const message =
+      anchored === 'open'
+        ? 'a YAML alias refers to a value that contains the alias itself'
+        : 'a YAML alias refers to an anchor that is not defined above it'
+    throw new YamlProblem(
+      'import-yaml',
+      offset,
+      message,
+      'replace the alias with its value; the whole document was skipped',
+    )
   }
 
   #list(source: YAMLSeq): Sized {
@@ -325,13 +334,18 @@ class Tree {
   #key(key: unknown): string {
     const { node } = this.#read(key)
     if (node.kind === 'scalar') return node.text
-    throw new YamlProblem('import-yaml', offsetOf(key), 'this key is no text', 'write a name as key')
+    throw new YamlProblem('import-yaml', offsetOf(key), 'a key must be a string', 'use a plain name as the key')
   }
 
   #mergeable(node: YamlNode, offset: number): readonly YamlMap[] {
     if (node.kind === 'map') return [node]
     if (node.kind === 'list') return node.items.flatMap((item) => this.#mergeable(item.node, offset))
-    throw new YamlProblem('import-yaml', offset, 'what is merged here is no mapping', 'name the anchor of a mapping')
+    throw new YamlProblem(
+      'import-yaml',
+      offset,
+      'only mappings can be merged with <<',
+      'refer to the anchor of a mapping',
+    )
   }
 
   #span(start: number, end: number): Span {

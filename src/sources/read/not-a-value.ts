@@ -13,7 +13,11 @@ export interface NotAValue {
 }
 
 export function notAValue({ what, hint }: StandIn): NotAValue {
-  return { code: 'import-not-a-value', text: `it contains ${what} instead of the real value; it is not imported`, hint }
+  return {
+    code: 'import-not-a-value',
+    text: `not imported, because the entry contains ${what} instead of the real value`,
+    hint,
+  }
 }
 
 export function notAValueFinding(standIn: StandIn, id: string | undefined, where: string): Finding {

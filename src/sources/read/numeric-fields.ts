@@ -26,7 +26,7 @@ export function quoteNumbers(json: Sensitive<string>): {
     entries.set(field, { ...item, node: { ...item.node, text: pythonText(item.node.text), isPlain: false } })
     notes.push({
       kind: 'normalised',
-      text: `its ${field} is a number and is stored as a string; quote it in the source to keep leading or trailing zeros`,
+      text: `the ${field} is a number and is stored as a string; quote it in the source to keep leading or trailing zeros`,
     })
   }
   return { json: notes.length === 0 ? json : sensitive(compactJson({ ...tree, entries }, jsonPlain)), notes }

@@ -33,8 +33,8 @@ export function reportGroups(report: ImportReport): ReportGroup[] {
   const groups: readonly ReportGroup[] = [
     { sign: 'x', tone: 'bad', title: 'errors', rows: findingRows(report, 'error') },
     { sign: '!', tone: 'warn', title: 'warnings', rows: findingRows(report, 'warning') },
-    { sign: '!', tone: 'warn', title: 'several values, one of them preferred', rows: decidedRows(report) },
-    { sign: '=', tone: 'warn', title: 'the same value under several names', rows: duplicateRows(report) },
+    { sign: '!', tone: 'warn', title: 'conflicts resolved with --prefer', rows: decidedRows(report) },
+    { sign: '=', tone: 'warn', title: 'same value under several names', rows: duplicateRows(report) },
     { sign: '+', tone: 'good', title: 'to import', rows: entryRows(report) },
     ...Object.entries(LEFT_OUT_TITLES).map(
       ([reason, title]): ReportGroup => ({ sign: '-', tone: 'dim', title, rows: leftOutRows(report, reason) }),
@@ -45,21 +45,21 @@ export function reportGroups(report: ImportReport): ReportGroup[] {
 
 /** Titles for what was left out. The other reasons are among the errors, warnings and collisions. */
 const LEFT_OUT_TITLES: Readonly<Partial<Record<LeftOutReason, string>>> = {
-  declared: 'left out: plenum.yaml says where the value comes from',
-  'name-class': 'left out: environment variables of another class',
-  default: "left out: Airflow's own default connections, never edited",
-  'not-asked': 'left out: not asked for',
+  declared: 'skipped: plenum.yaml declares another source for the value',
+  'name-class': 'skipped: environment variables excluded by --names or --class',
+  default: "skipped: Airflow's unmodified default connections",
+  'not-asked': 'skipped: excluded by --only or --except',
 }
 
 const LEFT_OUT_LABELS: Readonly<Record<LeftOutReason, string>> = {
-  'not-asked': 'not asked for',
-  default: 'default and never edited',
-  'name-class': 'of another class',
+  'not-asked': 'not selected',
+  default: 'unmodified default',
+  'name-class': 'excluded by --names or --class',
   declared: 'declared with another source',
-  'not-preferred': 'not preferred',
-  'by-service': 'with a value for each service',
-  collision: 'in collision',
-  refused: 'refused',
+  'not-preferred': 'overridden by --prefer',
+  'by-service': 'with different values per service',
+  collision: 'in conflict',
+  refused: 'rejected',
 }
 
 /** `1,012 found: 1,000 become 998 entries; left out: 12 (10 not asked for, 2 in collision); 1 error`. */
@@ -69,9 +69,9 @@ export function countsText({ found, taken, entries, leftOut, errors, warnings, o
   const named = reasons.map((reason) => `${digits(leftOut[reason])} ${LEFT_OUT_LABELS[reason]}`).join(', ')
   const parts = [
     `${digits(found)} found: ${digits(taken)} ${taken === 1 ? 'becomes' : 'become'} ${digits(entries)} ${entries === 1 ? 'entry' : 'entries'}`,
-    total === 0 ? '' : `left out: ${digits(total)} (${named})`,
+    total === 0 ? '' : `skipped: ${digits(total)} (${named})`,
     [counted(errors, 'error'), counted(warnings, 'warning')].filter((text) => text !== '').join(', '),
-    otherFindings === 0 ? '' : `${counted(otherFindings, 'finding')} about what was not asked for`,
+    otherFindings === 0 ? '' : `${counted(otherFindings, 'finding')} about entries that were not selected`,
   ]
   return parts.filter((text) => text !== '').join('; ')
 }
@@ -93,7 +93,13 @@ function decidedRows({ collisions }: ImportReport): ReportRow[] {
   return collisions
     .filter(({ decided }) => decided !== undefined)
     .map(({ object, ids, where, decided }) => {
-      return { kind: object, id: ids.join(', '), text: `${decided} is used`, note: placesText(where), below: [] }
+      return {
+        kind: object,
+        id: ids.join(', '),
+        text: `using the value from ${decided}`,
+        note: placesText(where),
+        below: [],
+      }
     })
 }
 

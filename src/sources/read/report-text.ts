@@ -60,6 +60,6 @@ function groupText({ sign, tone, title, rows }: ReportGroup, most: number, paint
     ? { minWidths: [KIND_WIDTH], maxWidths: [KIND_WIDTH, WIDEST_ID, WIDEST_TEXT] }
     : { maxWidths: [WIDEST_ID, WIDEST_TEXT] }
   const lines = table(cells, { ...widths, colored: true })
-  const rest = hidden === 0 ? [] : [paint.dim(`    … and ${digits(hidden)} more (--all shows them)`)]
+  const rest = hidden === 0 ? [] : [paint.dim(`    … and ${digits(hidden)} more (use --all to show them)`)]
   return ['', title, ...lines, ...rest].join('\n')
 }

@@ -22,5 +22,4 @@ export function isRestOfValue(name: string, value: string, { isBroken, text = ''
   return isBroken || STARTS_PEM.test(text) || (hasMixedCase && STARTS_BASE64.test(text))
 }
 
-export const REST_OF_VALUE =
-  'this line looks like the end of a value that begins above it without quotes, and is skipped'
+export const REST_OF_VALUE = 'line skipped: it looks like the end of an unquoted multi-line value'

@@ -71,8 +71,8 @@ export function entriesOf({ kind, data, members }: Unit): ImportedEntry[] {
     const { project, because, reason } = target
     const all = group.map(({ member }) => member.found)
     const { metadata, notes } = entryMetadata(all)
-    const said = [...group.flatMap((part) => [...part.target.notes, ...notesOf(part.member)]), ...notes]
-    const unique = new Map(said.map((note) => [`${note.kind} ${note.text}`, note]))
+    const allNotes = [...group.flatMap((part) => [...part.target.notes, ...notesOf(part.member)]), ...notes]
+    const unique = new Map(allNotes.map((note) => [`${note.kind} ${note.text}`, note]))
     const origins = all.map(({ origin }) => origin)
     return { kind, id, project, because, reason, data, metadata, origins, notes: [...unique.values()] }
   })

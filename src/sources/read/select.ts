@@ -122,7 +122,7 @@ class Selector {
       (group) => settle(group, undefined, this.#options.key).kind === 'different',
     )
     const isLeft = new Set(left.flat())
-    for (const unit of isLeft) this.#leave(unit, 'by-service', 'services have a value each')
+    for (const unit of isLeft) this.#leave(unit, 'by-service', 'has a different value in each service')
     return units.filter((unit) => !isLeft.has(unit))
   }
 
@@ -140,20 +140,21 @@ class Selector {
   }
 
   #prefer(group: readonly Unit[], { left, source }: Extract<Settled<Unit>, { kind: 'preferred' }>): void {
-    for (const unit of left) this.#leave(unit, 'not-preferred', `has another value in ${source}, which is preferred`)
+    for (const unit of left)
+      this.#leave(unit, 'not-preferred', `has a different value in ${source}, the preferred source`)
     this.#record('value', group, source)
   }
 
   #collide(group: readonly [Unit, ...Unit[]], fields: readonly string[]): void {
     const [first] = group
-    const named = [...fields.slice(0, MAX_FIELDS), ...(fields.length > MAX_FIELDS ? ['others'] : [])]
+    const named = [...fields.slice(0, MAX_FIELDS), ...(fields.length > MAX_FIELDS ? ['other fields'] : [])]
     const difference = first.kind === 'connection' && named.length > 0 ? ` (${named.join(', ')})` : ''
     const text = `has different values${difference}: ${placesOf(group).join(', ')}`
     const sources = [...new Set(group.flatMap(({ origins }) => origins.map(({ source }) => source)))]
     const hint =
       sources.length > 1
-        ? `--prefer ${sources.join(' or --prefer ')} says which is right`
-        : 'name the one file that counts, give them one value there, or leave it out with --except'
+        ? `choose a value with --prefer ${sources.join(' or --prefer ')}`
+        : 'import only the file with the right value, make the values the same, or skip the entry with --except'
     for (const unit of group) this.#leave(unit, 'collision', 'has different values in the sources', hint)
     this.#record('value', group, undefined)
     this.#error('import-collision', first, text, hint)
@@ -228,8 +229,8 @@ function openedTeams(units: readonly Unit[], areApart: boolean): Finding[] {
     const [where = ''] = placesOf(ofTeam)
     const ids = ofTeam.slice(0, MAX_NAMED).map(({ id }) => id)
     const names = [...ids, ...(ofTeam.length > MAX_NAMED ? [`${ofTeam.length - MAX_NAMED} more`] : [])].join(', ')
-    const text = `belongs to team ${team} in Airflow, and in Vault the tasks of ${areApart ? 'a project of another name' : 'every team'} can read it: ${names}`
-    const hint = '--open-teams says that this is meant; --except leaves an object out'
+    const text = `these entries belong to team ${team} in Airflow, but in Vault the tasks of ${areApart ? 'a project with a different name' : 'every team'} can read them: ${names}`
+    const hint = 'pass --open-teams if this is intended, or skip the entries with --except'
     return { severity: 'warning', code: 'import-team-opened', where, id: undefined, text, hint }
   })
 }
@@ -242,13 +243,13 @@ function obstacleText({ kind, others }: Obstacle): {
   if (kind === 'case') {
     return {
       code: 'import-case-twins',
-      text: `differs only in case from ${others.join(', ')}: Airflow has one environment variable for all, and in MySQL one row`,
-      hint: 'rename all but one, or leave them out with --except',
+      text: `differs only in case from ${others.join(', ')}, so in Airflow they share one environment variable and, with MySQL, one row`,
+      hint: 'rename all but one of the entries, or skip them with --except',
     }
   }
   return {
     code: 'import-path-below',
-    text: `its path in Vault and that of ${others.join(', ')} would be one below the other, and Airflow reads the upper one as a team`,
+    text: `the Vault paths of this entry and ${others.join(', ')} would be nested, and Airflow would treat the parent path as a team`,
     hint: 'use _ instead of / in the key',
   }
 }

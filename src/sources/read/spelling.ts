@@ -32,22 +32,32 @@ export function spellerOf(all: readonly FoundEntry[], options: Pick<SelectOption
   }
   for (const address of options.declared.keys()) {
     const colon = address.indexOf(':')
-    learn(address.slice(0, colon), address.slice(colon + 1), 'plenum.yaml spells it so')
+    learn(address.slice(0, colon), address.slice(colon + 1), 'plenum.yaml uses this spelling')
   }
   for (const { kind, id, environmentName, origin } of all)
-    if (environmentName === undefined) learn(kind, id, `${origin.where} spells it so`)
+    if (environmentName === undefined) learn(kind, id, `${origin.where} uses this spelling`)
 
   return (found, kind) => {
     const { id, environmentName } = found
-    const capitals = id.toUpperCase()
+    const upperCase = id.toUpperCase()
     const lower = id.toLowerCase()
-    if ((found.kind !== 'name' && environmentName === undefined) || capitals === lower) return [{ id }]
-    const uses = [...(asked.get(capitals) ?? [])].map(([one, file]) => [one, `${file} spells it so`] as const)
-    const spellings = new Map([...(known.get(`${kind}:${capitals}`) ?? []), ...uses])
+    if ((found.kind !== 'name' && environmentName === undefined) || upperCase === lower) return [{ id }]
+    const uses = [...(asked.get(upperCase) ?? [])].map(([one, file]) => [one, `${file} uses this spelling`] as const)
+    const spellings = new Map([...(known.get(`${kind}:${upperCase}`) ?? []), ...uses])
     const [first, ...rest] = [...spellings].map(([one, because]): Spelling => ({ id: one, because }))
     if (first !== undefined) return [first, ...rest]
     return otherwise === 'lower'
-      ? [{ id: lower, because: `no source shows its upper and lower case; --spelling upper imports it as ${capitals}` }]
-      : [{ id: capitals, because: `no source shows its upper and lower case; --spelling lower imports it as ${lower}` }]
+      ? [
+          {
+            id: lower,
+            because: `no source shows the case of this id; pass --spelling upper to import it as ${upperCase}`,
+          },
+        ]
+      : [
+          {
+            id: upperCase,
+            because: `no source shows the case of this id; pass --spelling lower to import it as ${lower}`,
+          },
+        ]
   }
 }

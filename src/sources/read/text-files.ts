@@ -19,7 +19,7 @@ export interface TextFiles {
   read(path: string, from?: string): TextFile | undefined
 }
 
-export const UTF16_INSTRUCTION = 'Plenum does not edit UTF-16 files: save it as UTF-8 and run this again'
+export const UTF16_INSTRUCTION = 'Plenum does not edit UTF-16 files; save the file as UTF-8 and run the command again'
 
 /**
  * The place of lines that set a name. `--finish` can edit them, but not in a UTF-16 file, because edits work on the

@@ -58,7 +58,7 @@ export function emptyVariableFinding(
     code: 'import-compose-variable',
     where,
     id: name,
-    text: 'it uses a variable that is unset or empty here; the value is not imported',
+    text: 'the value is not imported, because it refers to a variable that is unset or empty',
     hint: 'set the variable in the environment or in .env and import again, or write the value without the reference',
   }
 }

@@ -50,7 +50,9 @@ export function readConnectionJson(id: string, json: Sensitive<string>): Written
 export function readConnectionFields(id: string, json: Sensitive<string>): WrittenConnection {
   const written = readJson(id, json, { keepsType: true })
   // The user wrote fields, often in YAML, and has never seen this JSON.
-  return written.kind === 'refused' ? { ...written, text: written.text.replace('its JSON form', 'it') } : written
+  return written.kind === 'refused'
+    ? { ...written, text: written.text.replace('the connection JSON', 'the connection') }
+    : written
 }
 
 function readJson(
@@ -58,7 +60,7 @@ function readJson(
   json: Sensitive<string>,
   { keepsType }: { readonly keepsType: boolean },
 ): WrittenConnection {
-  return attempt(id, json, 'correct it in the source: Airflow cannot read it either', () => {
+  return attempt(id, json, 'fix the connection in the source; Airflow cannot read it either', () => {
     const quoted = quoteNumbers(json)
     const connection = parseConnectionJson(id, quoted.json)
     const record = JSON.parse(json.reveal()) as JsonObject
@@ -78,13 +80,18 @@ function readJson(
 }
 
 export function readConnectionUri(id: string, uri: Sensitive<string>): WrittenConnection {
-  return attempt(id, uri, 'percent-encode login, password, host and schema, or write it as JSON', () => {
-    const connection = parseUnambiguousUri(id, uri)
-    if (connection.connType === '') return UNTYPED
-    if (isTooDeep(connection.extra?.reveal())) return TOO_DEEP
-    const extra = uriExtraText(uri.reveal())
-    return formed(connection, extra, uriNotes(uri.reveal(), connection, extra === undefined))
-  })
+  return attempt(
+    id,
+    uri,
+    'percent-encode the login, password, host and schema, or write the connection as JSON',
+    () => {
+      const connection = parseUnambiguousUri(id, uri)
+      if (connection.connType === '') return UNTYPED
+      if (isTooDeep(connection.extra?.reveal())) return TOO_DEEP
+      const extra = uriExtraText(uri.reveal())
+      return formed(connection, extra, uriNotes(uri.reveal(), connection, extra === undefined))
+    },
+  )
 }
 
 /** Adds the description that stands beside a URI, because a URI itself has none. */
@@ -116,14 +123,14 @@ function attempt(id: string, text: Sensitive<string>, hint: string, read: () => 
 
 const TOO_DEEP: WrittenConnection = {
   kind: 'refused',
-  text: `its extra is nested deeper than ${DEEPEST} levels`,
-  hint: 'make it flatter, or keep it in a variable as text',
+  text: `the extra is nested more than ${DEEPEST} levels deep`,
+  hint: 'reduce the nesting, or store the data as a string in a variable',
 }
 
 const UNTYPED: WrittenConnection = {
   kind: 'refused',
-  text: 'the URI has no type that Airflow can read',
-  hint: 'begin it with the type, "-" in place of "_": google-cloud-platform://',
+  text: 'the URI does not start with a connection type that Airflow can read',
+  hint: 'start the URI with the type, using "-" instead of "_", as in google-cloud-platform://',
 }
 
 /** `extra`: the text of the connection's extra, where that is JSON. */
@@ -138,7 +145,12 @@ function formed(connection: Connection, extra: string | undefined, notes: readon
     notes:
       own === undefined
         ? notes
-        : [...notes, normalised('its extra stays a text: as an object its numbers would change')],
+        : [
+            ...notes,
+            normalised(
+              'the extra is stored as a JSON string, because storing it as an object would change its numbers',
+            ),
+          ],
   }
 }
 
@@ -155,10 +167,12 @@ function jsonNotes(record: JsonObject, connection: Connection): Note[] {
   const { port } = record
   const notes: Note[] = []
   if (connection.connType === '') {
-    notes.push(normalised('it has no type: Airflow up to 3.3 accepts that, and later versions refuse it'))
+    notes.push(
+      normalised('the connection has no type; Airflow 3.3 and earlier accept this, but later versions reject it'),
+    )
   }
   if (connection.port !== undefined && port !== connection.port) {
-    notes.push(normalised('its port is not a whole number and is stored as one, as Airflow reads it'))
+    notes.push(normalised('the port is converted to an integer, as Airflow does'))
   }
   return notes
 }
@@ -168,15 +182,15 @@ function uriNotes(uri: string, connection: Connection, isPlainQuery: boolean): N
   const type = /^[^:]*/.exec(uri)?.[0] ?? ''
   const notes = typeNotes(type, connection)
   if (connType === 'https') {
-    notes.push(normalised('its type is https, for which Airflow has no hook; http://https://… means a host with https'))
+    notes.push(normalised('Airflow has no hook for the type https; for an HTTPS host, write http://https://…'))
   }
   if (!uri.includes(host) && uri.toLowerCase().includes(host)) {
-    notes.push(normalised('its host is written with capitals; Airflow reads a host in lower case'))
+    notes.push(normalised('the host contains upper-case letters, which Airflow converts to lower case'))
   }
   if (isPlainQuery && Object.values(extra?.reveal() ?? {}).some(looksTyped)) {
     notes.push({
       kind: 'dialect',
-      text: 'numbers, true, false, null in its query are texts, as tasks read them; the API server of Airflow 3.3 reads them as JSON',
+      text: "numbers, true, false and null in the URI's query are imported as strings, as tasks read them; the Airflow 3.3 API server reads them as JSON",
     })
   }
   return notes
@@ -187,7 +201,7 @@ function typeNotes(type: string, { connType }: Connection): Note[] {
   // In a URI `-` is the only way to write `_`.
   if (connType === type.replaceAll('-', '_')) return []
   const isPostgres = connType === 'postgres'
-  return [normalised(isPostgres ? 'the type postgresql is read as postgres' : 'its type is read in lower case')]
+  return [normalised(isPostgres ? 'the type postgresql is read as postgres' : 'the type is converted to lower case')]
 }
 
 function looksTyped(value: Json): boolean {

@@ -24,7 +24,7 @@ export function readYamlFile(file: TextFile, findings: Finding[]): YamlFile {
       code: 'import-not-text',
       where: `${shown}:${line}`,
       id: undefined,
-      text: 'this line is not UTF-8',
+      text: 'this line is not valid UTF-8',
       hint: 'save the file as UTF-8',
     })
   }
@@ -54,7 +54,7 @@ export function brokenFinding(spot: YamlSpot, id: string | undefined): Finding {
     code: 'import-not-text',
     where: placedAt(spot),
     id: id === '' || id?.includes('\uFFFD') === true ? undefined : id,
-    text: 'a line of it is not UTF-8; it is not imported',
+    text: 'the item is not imported, because one of its lines is not valid UTF-8',
     hint: 'save the file as UTF-8',
   }
 }

@@ -83,15 +83,15 @@ export class Collected {
     for (const { kind, id, where, users } of this.#values.values()) {
       if (users.size < 2) continue
       const groups = [...users.values()].map((names) => [...names].join(', '))
-      const text = `it has one value in ${groups.join(', another in ')}`
-      const hint = kind === 'name' ? KEPT_APART : 'give each value an id of its own, or all of them one value'
+      const text = `the value differs between services: one value in ${groups.join(', another in ')}`
+      const hint = kind === 'name' ? KEPT_APART : 'use a separate id for each value, or use the same value everywhere'
       this.report({ severity: 'warning', code: 'import-compose-differs', where, id, text, hint })
     }
   }
 
   get facts(): readonly string[] {
     const { size } = this.#settings
-    return size === 0 ? [] : [`${size} settings of Airflow itself, left out`]
+    return size === 0 ? [] : [`${size} Airflow settings skipped`]
   }
 
   #isNew(key: string): boolean {
@@ -102,7 +102,7 @@ export class Collected {
 }
 
 /** The hint for a variable with different values in several services. It cannot be renamed: their images read it. */
-const KEPT_APART = 'each service keeps reading its own value; a value that code reads from Vault needs its own name'
+const KEPT_APART = 'each service keeps using its own value; to read one of the values from Vault, give it a unique name'
 
 /** Why the setting is not imported; undefined when it is. */
 function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | undefined {
@@ -113,7 +113,7 @@ function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | und
   const code = 'import-compose-variable'
   if (written.kind === 'bare') {
     // A name that is set nowhere may be a piece of a value: `{ PASSWORD: first,rest }` has one behind the comma.
-    const text = 'this is a name without a value, and the environment has no variable of that name'
+    const text = 'a variable is listed without a value and is not set in the environment'
     return written.value === undefined ? { severity: 'warning', code, id: undefined, text, hint: SET_IT } : undefined
   }
   const { unset: hint } = written
@@ -129,15 +129,15 @@ function notesOf({ name, written, hides, whereOf }: Setting): Note[] {
   if (written.kind === 'text' && written.note !== undefined) notes.push({ kind: 'normalised', text: written.note })
   if (hides.length > 0) {
     const places = [...new Set(hides.map(whereIs))].join(', ')
-    notes.push({ kind: 'dialect', text: `${places} sets it too; the last one wins` })
+    notes.push({ kind: 'dialect', text: `also set at ${places}; the last definition wins` })
   }
   const used = written.kind === 'bare' ? [name] : written.kind === 'text' ? written.used : []
   for (const variable of used) {
     const where = whereOf(variable)
     const text =
       where === undefined
-        ? `it holds what the environment of this command has for ${variable}`
-        : `it holds ${variable} of ${where}`
+        ? `the value contains ${variable} from the environment of this command`
+        : `the value contains ${variable} from ${where}`
     notes.push({ kind: 'dialect', text })
   }
   return notes

@@ -22,8 +22,8 @@ export function commandFindings(service: string, { node, spot }: Command): reado
     code: 'import-compose-command',
     where: `${file.shown}:${at}`,
     id: undefined,
-    text: `the service ${service} adds connections or variables here by a command, which is not read`,
-    hint: 'import the database of Airflow after it ran, and remove the command',
+    text: `service ${service} adds connections or variables with a command, which Plenum does not import`,
+    hint: 'import the Airflow database after the command has run, then remove the command',
   }))
 }
 

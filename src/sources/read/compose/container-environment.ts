@@ -49,8 +49,8 @@ function envFileLayer(use: EnvFileUse, severity: Finding['severity'], scope: Sco
   if (use.isRequired) {
     const where = whereIs(use.spot)
     // The path is not shown, because it may hold the value of a variable.
-    const text = 'the env file named here cannot be read; what it sets is not imported'
-    const hint = 'put the file there and import again, or say required: false'
+    const text = 'cannot read this env_file, so its variables are not imported'
+    const hint = 'create the file and import again, or mark it with required: false'
     scope.findings.push({ severity, code: 'import-compose-file', where, id: undefined, text, hint })
   }
   return NO_LAYER

@@ -49,7 +49,9 @@ function settingOf(
   // `null` removes the variable.
   if (node.kind === 'scalar' && node.isPlain && node.text === 'null') return []
   const value =
-    node.kind === 'scalar' ? expanded(node.text, env) : ({ kind: 'refused', text: 'its value is no text' } as const)
+    node.kind === 'scalar'
+      ? expanded(node.text, env)
+      : ({ kind: 'refused', text: 'the value is not a string' } as const)
   if (value.kind === 'text') {
     const written = { ...plainText(value.text), used: value.used, trace: value.trace }
     return [{ name, written, spot, whereOf: () => undefined, hides: [] }]
@@ -60,7 +62,7 @@ function settingOf(
     where: whereIs(spot),
     id: name,
     text: `${value.text}; the value is not imported`,
-    hint: 'set the variable in the environment and import again, or put the value into Vault by hand',
+    hint: 'set the variable in the environment and import again, or add the value to Vault manually',
   })
   return []
 }
@@ -91,7 +93,7 @@ function expanded(written: string, env: EnvSource): Expanded {
     },
   )
   // The text between the braces is not shown, because it may be a piece of the value.
-  if (isForeign) return { kind: 'refused', text: 'a ${…} in it is known only to the editor' }
-  if (isMissing) return { kind: 'refused', text: 'it uses a variable that the environment does not have' }
+  if (isForeign) return { kind: 'refused', text: 'only the editor can resolve a ${…} in the value' }
+  if (isMissing) return { kind: 'refused', text: 'the value refers to an environment variable that is not set' }
   return { kind: 'text', text, used, trace: mergeTraces(traces) }
 }

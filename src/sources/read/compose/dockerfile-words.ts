@@ -79,7 +79,7 @@ class Expander {
       const sign = this.#word.charAt(this.#at)
       if (sign === '') {
         if (end === '') return text
-        throw new WordProblem('a ${ is never closed in it')
+        throw new WordProblem('unclosed ${ in the value')
       }
       this.#at += 1
       if (sign === end) return text
@@ -98,7 +98,7 @@ class Expander {
 
   #single(): string {
     const end = this.#word.indexOf("'", this.#at)
-    if (end === -1) throw new WordProblem('a quote is opened in it and never closed')
+    if (end === -1) throw new WordProblem('unclosed quote in the value')
     const text = this.#word.slice(this.#at, end)
     this.#at = end + 1
     return text
@@ -108,7 +108,7 @@ class Expander {
     let text = ''
     for (;;) {
       const sign = this.#next()
-      if (sign === '') throw new WordProblem('a quote is opened in it and never closed')
+      if (sign === '') throw new WordProblem('unclosed quote in the value')
       if (sign === '"') return text
       if (sign === '$') text += this.#dollar()
       else if (sign === this.#escape) {
@@ -124,7 +124,7 @@ class Expander {
     const name = this.#match(NAME)
     if (name === undefined) {
       if (!isBraced && this.#match(SPECIAL) !== undefined) return ''
-      if (isBraced) throw new WordProblem('a ${ in it is followed by no name')
+      if (isBraced) throw new WordProblem('missing variable name after ${ in the value')
       return '$'
     }
     return isBraced ? this.#braced(name) : this.#valueOf(name)
@@ -139,11 +139,11 @@ class Expander {
 
   #braced(name: string): string {
     const operator = /^(?:\}|:?[-+])/.exec(this.#word.slice(this.#at, this.#at + 2))?.[0]
-    if (operator === undefined) throw new WordProblem('a ${…} in it is none that Plenum understands')
+    if (operator === undefined) throw new WordProblem('unsupported ${…} syntax in the value')
     this.#at += operator.length
     if (operator === '}') return this.#valueOf(name)
     this.#depth += 1
-    if (this.#depth > DEEPEST) throw new WordProblem(`a \${…} in it is nested deeper than ${DEEPEST}`)
+    if (this.#depth > DEEPEST) throw new WordProblem(`\${…} is nested more than ${DEEPEST} levels deep`)
     const known = this.unknown.length
     const operand = this.expand('}')
     this.#depth -= 1

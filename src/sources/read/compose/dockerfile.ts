@@ -31,8 +31,8 @@ export function dockerSettings(file: TextFile): SettingGroups {
   return new DockerReader(file, escape).read(instructions)
 }
 
-const BY_HAND = 'where it is a secret, put it into Vault by hand'
-const KEEP_DOLLAR = `write the value in single quotes where the dollar sign is a part of it; ${BY_HAND}`
+const BY_HAND = 'if the value is a secret, add it to Vault manually'
+const KEEP_DOLLAR = `put the value in single quotes if the dollar sign is literal; ${BY_HAND}`
 
 class DockerReader {
   readonly #file: TextFile
@@ -76,7 +76,7 @@ class DockerReader {
     }
     // `ENV NAME the rest of the line`
     const value = instruction.rest.slice(first.length).trim()
-    if (value === '') this.#problem('error', instruction, undefined, 'ENV has a name and no value here')
+    if (value === '') this.#problem('error', instruction, undefined, 'ENV has a name but no value')
     else this.#assign(instruction, [`${first}=${value}`])
   }
 
@@ -105,7 +105,7 @@ class DockerReader {
     })
     for (const { name, value } of assigned) {
       if (!/^[^\s"'$]+$/.test(name)) {
-        this.#problem('error', instruction, undefined, 'this is not NAME=value')
+        this.#problem('error', instruction, undefined, 'expected NAME=value')
         continue
       }
       // `ARG NAME=""` leaves the value to the build, like `ARG NAME`.
@@ -118,7 +118,7 @@ class DockerReader {
       // `PATH=$PATH:…` only adds to what the image has, and needs no finding.
       else if (!value.names.includes(name)) {
         // The variables are not named: mostly they are the rest of a password.
-        const text = 'a $ in it is read as a variable that is not set here and is known only to a build'
+        const text = 'a $ in the value refers to a variable that is only known at build time'
         this.#problem('warning', instruction, name, text, KEEP_DOLLAR)
       }
     }

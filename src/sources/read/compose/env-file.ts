@@ -102,7 +102,7 @@ class EnvFileParser {
       const key = this.#read(KEY)?.groups
       const name = key?.['name']
       if (name === undefined) {
-        this.#problem(line, undefined, 'this line is not NAME=value and is skipped')
+        this.#problem(line, undefined, 'line skipped: expected NAME=value')
         this.#read(LINE)
       } else if (key?.['sign'] === undefined) {
         const value = this.#lookUp(name)
@@ -123,7 +123,7 @@ class EnvFileParser {
     const above = { isBroken: this.#brokenLine === line - 1, text: this.#lines[line - 2] }
     if (clear === undefined) {
       // The name is left out: the line may continue the value of one above it.
-      this.#problem(line, undefined, 'a quote is opened here and never closed')
+      this.#problem(line, undefined, 'unclosed quote on this line')
       // Nobody can tell where the value was meant to end, but the lines that follow may be complete.
       this.#read(LINE)
     } else if (clear.kind === 'text' && isRestOfValue(name, clear.text, above)) {
@@ -183,8 +183,8 @@ function withoutTrailingSpaces(text: string): string {
 
 export function refusalText(refusal: Exclude<Interpolated, { kind: 'text' }>): string {
   return refusal.kind === 'required'
-    ? 'a $ in it is read as a variable that has to be set, and is set nowhere'
-    : 'a ${…} in it is none that compose understands; a dollar sign that is meant is written $$'
+    ? 'a $ in the value refers to a required variable that is not set'
+    : 'the value contains ${…} syntax that compose does not support; a literal dollar sign is written $$'
 }
 
 function literal(text: string): Interpolated {

@@ -82,7 +82,7 @@ function addProject(files: readonly TextFile[], options: ComposeOptions, collect
     const setting = commands.get(resource.name)
     if (setting !== undefined) {
       const where = whereIs(resource.spot)
-      collected.report(neededFinding(resource.name, where, `is what ${setting} reads, a setting of Airflow itself`))
+      collected.report(neededFinding(resource.name, where, `is read by the Airflow setting ${setting}`))
       continue
     }
     const object = resourceObject(resource, options.files)

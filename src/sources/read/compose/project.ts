@@ -73,7 +73,7 @@ class ProjectReader {
   #includes(reader: ServiceContext, item: YamlItem | undefined, including: readonly string[]): readonly Project[] {
     if (item === undefined || (item.node.kind === 'scalar' && item.node.text === '')) return []
     if (item.node.kind !== 'list') {
-      reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, 'include is no list'))
+      reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, 'include must be a list'))
       return []
     }
     return item.node.items.flatMap((one) => this.#include(reader, one, including))
@@ -91,7 +91,7 @@ class ProjectReader {
     const files = paths.flatMap((path) => {
       const file = this.#open(scope, path, spot, 'import-compose-include')
       if (file !== undefined && !including.includes(file.path)) return [file]
-      if (file !== undefined) scope.findings.push(problem('import-compose-include', spot, 'it includes itself'))
+      if (file !== undefined) scope.findings.push(problem('import-compose-include', spot, 'the file includes itself'))
       return []
     })
     const [first] = files
@@ -132,10 +132,10 @@ class ProjectReader {
     if (below === undefined || chain.includes(link) || chain.length > MAX_CHAIN_LENGTH) {
       const text =
         below === undefined
-          ? 'the service that it extends is not there'
+          ? 'extends refers to a service that does not exist'
           : chain.includes(link)
-            ? 'it extends itself'
-            : `it extends more than ${MAX_CHAIN_LENGTH} services, one after the other`
+            ? 'the service extends itself'
+            : `the extends chain is longer than ${MAX_CHAIN_LENGTH} services`
       reader.scope.findings.push(problem('import-compose-extends', base.spot, text))
       return own
     }
@@ -162,14 +162,14 @@ class ProjectReader {
 
   #open(scope: Scope, path: string, spot: Spot, code: ProblemCode): TextFile | undefined {
     if (/^[a-z][a-z\d+.-]+:|^git@/i.test(path)) {
-      scope.findings.push(problem(code, spot, 'the file that it names is on another machine and is not fetched'))
+      scope.findings.push(problem(code, spot, 'the referenced file is remote, and Plenum does not fetch remote files'))
       return undefined
     }
     const file = this.#files < MAX_FILES ? scope.files.read(path, scope.folder) : undefined
     const text =
       this.#files < MAX_FILES
-        ? 'the file named here cannot be read'
-        : `more than ${MAX_FILES} files include or extend each other here`
+        ? 'cannot read the referenced file'
+        : `include and extends refer to more than ${MAX_FILES} files`
     if (file === undefined) scope.findings.push(problem(code, spot, text))
     return file
   }
@@ -182,9 +182,9 @@ function problem(code: ProblemCode, spot: Spot, text: string): Finding {
 }
 
 const PROBLEM_HINTS = {
-  'import-compose-include': 'name the files that belong together in the call, one after the other',
-  'import-compose-extends': 'correct the name or the path; the service was read without what it extends',
-  'import-compose-file': 'put the file there, or remove the entry',
+  'import-compose-include': 'list all compose files of the project on the command line, in order',
+  'import-compose-extends': 'fix the service name or the path; the service was read without its base service',
+  'import-compose-file': 'create the file, or remove the reference to it',
 }
 
 function servicesOf(reader: ServiceContext, root: YamlMap): Map<string, Service> {
@@ -196,7 +196,7 @@ function servicesOf(reader: ServiceContext, root: YamlMap): Map<string, Service>
     const item = root.entries.get(key)
     if (item === undefined || isEmpty(item.node)) continue
     if (item.node.kind !== 'map') {
-      reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `${key} is no mapping`))
+      reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `${key} must be a mapping`))
       continue
     }
     for (const [name, one] of item.node.entries) {

@@ -22,7 +22,7 @@ export function parseRawEnvFile(text: string, lookUp: Lookup, traceOf: TraceOf):
     const name = equals === -1 ? statement : statement.slice(0, equals)
     const value = equals === -1 ? lookUp(name) : statement.slice(equals + 1)
     if (name === '' || /\s/.test(name)) {
-      problems.push({ line, name: undefined, text: 'this line is not NAME=value and is skipped' })
+      problems.push({ line, name: undefined, text: 'line skipped: expected NAME=value' })
       brokenLine = line
     } else if (value === undefined) {
       brokenLine = line

@@ -40,7 +40,7 @@ export function readService(reader: ServiceContext, name: string, item: YamlItem
   if (isReset(node)) return { ...NO_SERVICE, isFresh: true }
   if (node.kind === 'scalar' && node.text === '') return undefined
   if (node.kind !== 'map') {
-    reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `the service ${name} is no mapping`))
+    reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `service ${name} must be a mapping`))
     return undefined
   }
   const entry = (key: string): YamlItem | undefined => node.entries.get(key)
@@ -88,7 +88,7 @@ function readLayer(reader: ServiceContext, item: YamlItem | undefined, what: str
     const byName = new Map(settings.map((setting) => [setting.name, setting]))
     return { isFresh: isOverride(node), settings: byName, isListed: true }
   }
-  reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `${what} is neither mapping nor list`))
+  reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `${what} must be a mapping or a list`))
   return NO_LAYER
 }
 
@@ -97,7 +97,7 @@ function mapSettings(reader: ServiceContext, { entries }: YamlMap): Map<string, 
     [...entries].map(([name, item]): readonly [string, Setting | 'gone'] => {
       if (isReset(item.node)) return [name, 'gone']
       const { projectLookUp } = reader.scope
-      return [name, setting(reader, item, name, writtenOf(reader.scope, item.node, 'its value'), projectLookUp)]
+      return [name, setting(reader, item, name, writtenOf(reader.scope, item.node, 'the value'), projectLookUp)]
     }),
   )
 }
@@ -107,10 +107,10 @@ function listSetting(reader: ServiceContext, item: YamlItem, what: string): Sett
   const spot = spotOf(reader, item)
   if (isReset(node)) return []
   if (node.kind !== 'scalar' || isNothing(node)) {
-    reader.scope.findings.push(shapeFinding(spot, undefined, `an entry of the list ${what} is not NAME=value`))
+    reader.scope.findings.push(shapeFinding(spot, undefined, `each item of ${what} must have the form NAME=value`))
     return []
   }
-  const written = writtenOf(reader.scope, node, 'it')
+  const written = writtenOf(reader.scope, node, 'the item')
   // This finding names nothing, because the entry has no plain name: its text may be a secret, or a piece of one.
   const refuse = ({ code, text, hint }: Extract<Written, { kind: 'refused' }>): [] => {
     reader.scope.findings.push({ severity: 'error', code, where: whereIs(spot), id: undefined, text, hint })
@@ -126,8 +126,8 @@ function listSetting(reader: ServiceContext, item: YamlItem, what: string): Sett
   const equals = whole.indexOf('=')
   const name = equals === -1 ? whole : whole.slice(0, equals)
   if (!node.text.includes('=') && (written.used.length > 0 || written.unset !== undefined))
-    return refuse(shapeRefused('there are only variables where NAME=value is expected'))
-  if (/\s$/.test(name)) return refuse(shapeRefused('there is a space between its name and the equals sign'))
+    return refuse(shapeRefused('expected NAME=value, but the item has variable references and no equals sign'))
+  if (/\s$/.test(name)) return refuse(shapeRefused('unexpected space between the name and the equals sign'))
   const lookUp = what === 'args' ? reader.scope.projectLookUp : reader.scope.lookUp
   const value = equals === -1 ? BARE : { ...written, value: sensitive(whole.slice(equals + 1)) }
   return [setting(reader, item, name, value, lookUp)]
@@ -236,7 +236,7 @@ function envFileUse(reader: ServiceContext, item: YamlItem): EnvFileUse[] {
   }
   const path = node.kind === 'map' ? at('path') : textIn(scope, node, spot, 'env_file')
   if (path === undefined || path === '') {
-    scope.findings.push(shapeFinding(spot, undefined, 'env_file names no file here'))
+    scope.findings.push(shapeFinding(spot, undefined, 'env_file does not specify a path'))
     return []
   }
   const isRequired = at('required') !== 'false'
@@ -262,6 +262,6 @@ function readExtends(reader: ServiceContext, item: YamlItem | undefined): Extend
   }
   const service = node.kind === 'map' ? at('service') : textIn(reader.scope, node, spot, 'extends')
   if (service !== undefined) return { service, file: at('file'), spot }
-  reader.scope.findings.push(shapeFinding(spot, undefined, 'extends names no service'))
+  reader.scope.findings.push(shapeFinding(spot, undefined, 'extends does not specify a service'))
   return undefined
 }

@@ -65,7 +65,7 @@ function resourceOf(
 }
 
 function fieldText({ scope }: ServiceContext, { node }: YamlItem): Written {
-  return node.kind === 'scalar' ? interpolated(scope, node.text) : shapeRefused('it is no text')
+  return node.kind === 'scalar' ? interpolated(scope, node.text) : shapeRefused('the value must be a string')
 }
 
 export function layResource(below: Resource | undefined, top: Resource): Resource {
@@ -105,7 +105,7 @@ export function resourceObject(resource: Resource, files: Scope['files']): Resou
   const path = textOf(resource, 'file')
   if (path !== undefined && OWN_FOLDER.test(path)) return { kind: 'own' }
   if (path !== undefined) return kind === 'config' ? problem(resource, 'config') : fileObject(resource, path, files)
-  const text = `the ${kind} ${name} does not say where it is`
+  const text = `${kind} ${name} has no source (file, environment, content or external)`
   return { kind: 'finding', finding: shapeFinding(resource.spot, name, text) }
 }
 
@@ -127,7 +127,7 @@ function fileObject(resource: Resource, path: string, files: Scope['files']): Re
   if (file === undefined) return problem(resource, 'unreadable')
   const { text, badLines } = decodeText(file)
   if (badLines.length > 0) return problem(resource, 'bytes')
-  const note = 'its file ends with a line end, which is a part of the secret as compose hands it on'
+  const note = 'the secret file ends with a newline, which compose passes on as part of the secret'
   const notes: Note[] = text.endsWith('\n') ? [{ kind: 'dialect', text: note }] : []
   return object(resource, sensitive(text), notes, file.path)
 }
@@ -138,39 +138,39 @@ const PROBLEMS: Readonly<Record<ProblemKind, Problem>> = {
   external: {
     severity: 'warning',
     code: 'import-compose-external',
-    text: 'is kept outside of compose, where Plenum cannot read it',
-    hint: 'put its value into Vault by hand',
+    text: 'is external, so Plenum cannot read it',
+    hint: 'add the value to Vault manually',
   },
   unset: {
     severity: 'error',
     code: 'import-compose-variable',
-    text: 'needs a variable that is set nowhere',
+    text: 'refers to a variable that is not set',
     hint: SET_IT,
   },
   config: {
     severity: 'warning',
     code: 'import-compose-file',
-    text: 'is a file, which is not imported',
-    hint: 'if it holds a secret, put that into Vault by hand',
+    text: 'is a file, and config files are not imported',
+    hint: 'if the file contains a secret, add the secret to Vault manually',
   },
   unreadable: {
     severity: 'error',
     code: 'import-compose-file',
-    text: 'is a file that cannot be read',
-    hint: 'put the file there, and import again',
+    text: 'refers to a file that cannot be read',
+    hint: 'create the file and import again',
   },
   bytes: {
     severity: 'error',
     code: 'import-not-text',
-    text: 'is a file that is not UTF-8',
+    text: 'refers to a file that is not valid UTF-8',
     hint: 'keep it as a file, or encode it as base64',
   },
 }
 
 function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBLEMS[what].hint): ResourceObject {
   const { severity, code, text } = PROBLEMS[what]
-  const said = `the ${kind} ${name} ${text}`
-  return { kind: 'finding', finding: { severity, code, where: whereIs(spot), id: name, text: said, hint } }
+  const message = `${kind} ${name} ${text}`
+  return { kind: 'finding', finding: { severity, code, where: whereIs(spot), id: name, text: message, hint } }
 }
 
 /**

@@ -14,7 +14,7 @@ export function versionsOf(
   files: TextFiles,
 ): DetectedVersion[] {
   const built = new Set<string>()
-  const said = [...services].flatMap(({ image, build, args }): DetectedVersion[] => {
+  const fromServices = [...services].flatMap(({ image, build, args }): DetectedVersion[] => {
     const file = build === undefined ? undefined : files.read(build.dockerfile, build.context)
     if (build !== undefined && file !== undefined) {
       built.add(file.path)
@@ -32,5 +32,5 @@ export function versionsOf(
   const alone = dockerfiles
     .filter(({ path }) => !built.has(path))
     .flatMap((file) => dockerfileVersions(file, { context: dirname(file.path), args: new Map(), files }))
-  return [...said, ...alone]
+  return [...fromServices, ...alone]
 }

@@ -35,7 +35,7 @@ export function dialectNotes(written: string): Note[] {
 }
 
 const NOTHING = { get: (): undefined => undefined }
-const SINGLE = 'python-dotenv also replaces ${NAME} within single quotes; Plenum keeps the text as it is written'
+const SINGLE = 'python-dotenv expands ${NAME} even inside single quotes, but Plenum imports the text as written'
 
 /** The value that python-dotenv reads, under a name that every reader takes. */
 function pythonValue({ rest }: Assignment): string | undefined {
@@ -47,31 +47,31 @@ function composeNote(assignment: Assignment, text: string): string | undefined {
   if (isNameQuoted || !/^[\p{L}\p{N}_.\-[\]]+$/u.test(name)) return COMPOSE_REFUSES
   const value = parseEnvFile(`K=${rest}`, NOTHING.get).values.get('K')?.value.reveal()
   if (value === text) return undefined
-  if (quote !== "'" && rest.includes('$$')) return 'Docker Compose makes one $ of $$'
-  if (quote !== "'" && /\$[A-Za-z_]/.test(rest)) return 'Docker Compose also replaces $NAME without braces'
+  if (quote !== "'" && rest.includes('$$')) return 'Docker Compose turns $$ into a single $'
+  if (quote !== "'" && /\$[A-Za-z_]/.test(rest)) return 'Docker Compose also expands $NAME without braces'
   if (value === undefined) return COMPOSE_REFUSES
-  if (quote === "'") return 'Docker Compose keeps \\\\ within single quotes as it is written'
-  if (quote === '"') return 'Docker Compose reads other escapes within double quotes'
-  return 'Docker Compose reads another value, and begins a comment at " #" alone'
+  if (quote === "'") return 'Docker Compose does not unescape \\\\ inside single quotes'
+  if (quote === '"') return 'Docker Compose handles escapes inside double quotes differently'
+  return 'Docker Compose reads a different value, because only " #" starts a comment in Compose'
 }
 
-const COMPOSE_REFUSES = 'Docker Compose refuses the whole file because of this line'
+const COMPOSE_REFUSES = 'Docker Compose rejects the whole file because of this line'
 
 function shellNote(assignment: Assignment, text: string): string | undefined {
   const reading = shellReading(assignment)
   if (reading.kind === 'other') return `a shell ${reading.text}`
   if (reading.text === text) return undefined
-  if (assignment.quote === undefined) return 'a shell interprets the quotes and backslashes in it'
-  return 'a shell reads other escapes within quotes'
+  if (assignment.quote === undefined) return 'a shell would interpret the quotes and backslashes in the value'
+  return 'a shell would handle escapes inside quotes differently'
 }
 
 function nodeNote({ isNameQuoted, rest, quote }: Assignment, text: string, hasReference: boolean): string | undefined {
-  if (isNameQuoted) return 'Node reads the quotes as a part of the name'
+  if (isNameQuoted) return 'Node treats the quotes as part of the name'
   const value = nodeValue(rest)
   if (value === text) return hasReference ? NODE_REFERENCE : undefined
-  if (quote !== undefined) return 'Node reads other escapes within quotes'
-  if (rest.startsWith('`')) return 'Node reads backticks as quotes'
-  return 'Node cuts the value at the #'
+  if (quote !== undefined) return 'Node handles escapes inside quotes differently'
+  if (rest.startsWith('`')) return 'Node treats backticks as quotes'
+  return 'Node treats the # and the rest of the value as a comment'
 }
 
-const NODE_REFERENCE = 'Node does not replace ${NAME}'
+const NODE_REFERENCE = 'Node does not expand ${NAME}'

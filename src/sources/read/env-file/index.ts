@@ -40,13 +40,13 @@ function readFile(file: TextFile, env: EnvSource): FileContent {
     if (name.startsWith('sops_') && parsed.values.has('sops_mac')) continue
     const { line, lastLine } = value
     if (badLines.some((bad) => bad >= line && bad <= lastLine)) {
-      findings.push(badLine(file, line, name, 'its value has a line that is not UTF-8; it is not imported'))
+      findings.push(badLine(file, line, name, 'the value is not imported, because one of its lines is not valid UTF-8'))
       continue
     }
     if (name.includes('\0')) {
       findings.push({
         ...badLine(file, line, undefined, UTF16_LINE),
-        hint: 'write it again, and save the file as UTF-8',
+        hint: 'retype the line and save the file as UTF-8',
       })
       continue
     }
@@ -86,8 +86,8 @@ function tracesOf({ values }: Dotenv): ReadonlyMap<string, Trace> {
   return traces
 }
 
-const UTF16_LINE = 'this line looks like UTF-16, which >> of Windows PowerShell appends, and is skipped'
-const NOT_UTF8 = 'this line is not UTF-8 and is skipped'
+const UTF16_LINE = 'line skipped: it looks like UTF-16, which Windows PowerShell writes when appending with >>'
+const NOT_UTF8 = 'line skipped: not valid UTF-8'
 
 function problems(file: TextFile, { problems: all, bare }: Dotenv): Finding[] {
   const without = 'this line has no equals sign and sets nothing'
@@ -105,12 +105,15 @@ function originOf(file: TextFile, name: string, { line, lastLine }: DotenvValue)
 function notesOf({ shown }: TextFile, { earlier, references }: DotenvValue, written: string): Note[] {
   const notes: Note[] = []
   if (earlier.length > 0) {
-    notes.push({ kind: 'dialect', text: `${shown} also sets it in line ${earlier.join(', ')}; the last one wins` })
+    notes.push({
+      kind: 'dialect',
+      text: `also set in ${shown} on line ${earlier.join(', ')}; the last definition wins`,
+    })
   }
   const taken = references.filter(({ from }) => from === 'environment').map(({ name }) => name)
   if (taken.length > 0) {
     const names = [...new Set(taken)].join(', ')
-    notes.push({ kind: 'dialect', text: `it holds what the environment of this command has for ${names}` })
+    notes.push({ kind: 'dialect', text: `the value contains ${names} from the environment of this command` })
   }
   // What is set nowhere is not named: it may be a piece of the value.
   if (references.some(({ from }) => from === 'nowhere')) notes.push({ kind: 'dialect', text: NOWHERE })
@@ -118,17 +121,17 @@ function notesOf({ shown }: TextFile, { earlier, references }: DotenvValue, writ
 }
 
 const NOWHERE =
-  'a ${…} in it is read as a variable that is set nowhere, and became nothing; in single quotes it is kept as it is written'
+  'a ${…} in the value refers to an unset variable and was replaced with an empty string; use single quotes to keep it as written'
 
 function factsOf({ shown }: TextFile, settings: number, isCrlf: boolean): string[] {
   return [
-    ...(settings === 0 ? [] : [`${settings} settings of Airflow itself, left out`]),
-    ...(isCrlf ? [`the lines of ${shown} end in CR LF, which a shell reads as a part of each value`] : []),
+    ...(settings === 0 ? [] : [`${settings} Airflow settings skipped`]),
+    ...(isCrlf ? [`${shown} has CRLF line endings, so a shell would add a carriage return to each value`] : []),
   ]
 }
 
 function badLine({ shown }: TextFile, line: number, name: string | undefined, text: string): Finding {
   const hint =
-    text === NOT_UTF8 ? 'save the file as UTF-8' : 'a line is KEY=value, or a comment that begins with #; quotes close'
+    text === NOT_UTF8 ? 'save the file as UTF-8' : 'write KEY=value and close any quotes, or start a comment with #'
   return { severity: 'error', code: 'import-bad-line', where: `${shown}:${line}`, id: name, text, hint }
 }

@@ -10,7 +10,7 @@ export type ShellReading =
   | { readonly kind: 'other'; readonly text: string }
 
 export function shellReading({ name, isNameQuoted, hasBlanks, rest }: Assignment): ShellReading {
-  if (isNameQuoted || !/^[A-Za-z_]\w*$/.test(name)) return other('has no variable of this name')
+  if (isNameQuoted || !/^[A-Za-z_]\w*$/.test(name)) return other('does not allow this variable name')
   if (hasBlanks) return other('does not allow spaces around the equals sign')
   return new Word(rest).read()
 }
@@ -19,9 +19,9 @@ function other(text: string): ShellReading {
   return { kind: 'other', text }
 }
 
-const RUNS = other('would run the command in it')
-const PUTS_IN = other('also replaces $NAME without braces')
-const UNCLOSED = other('finds no end of a quote')
+const RUNS = other('would run the command in the value')
+const PUTS_IN = other('also expands $NAME without braces')
+const UNCLOSED = other('would report an unclosed quote')
 
 /** Reads to the first blank outside of quotes. */
 class Word {
@@ -34,7 +34,7 @@ class Word {
   }
 
   read(): ShellReading {
-    if (this.#rest.startsWith('~')) return other('replaces ~ with the home folder')
+    if (this.#rest.startsWith('~')) return other('would expand ~ to the home folder')
     while (this.#at < this.#rest.length) {
       const sign = this.#rest.charAt(this.#at)
       if (/\s/.test(sign)) return this.#end()
@@ -48,7 +48,7 @@ class Word {
   #end(): ShellReading {
     const behind = this.#rest.slice(this.#at).trimStart()
     if (behind === '' || /^#[^\n]*$/.test(behind)) return { kind: 'value', text: this.#text }
-    return other('reads only the first word of it, and runs the rest as a command')
+    return other('would use only the first word as the value and run the rest as a command')
   }
 
   #single(): ShellReading | undefined {
@@ -88,7 +88,7 @@ class Word {
   }
 
   #bare(sign: string): ShellReading | undefined {
-    if (/[;&|<>()]/.test(sign)) return other(`ends it before the first "${sign}"`)
+    if (/[;&|<>()]/.test(sign)) return other(`would end the value at the first "${sign}"`)
     const stop = this.#special(sign)
     if (stop !== undefined) return stop
     const isEscape = sign === '\\'

@@ -28,10 +28,10 @@ export function sopsDifference(
 }
 
 const QUOTED = {
-  text: 'imported without its quotes, as a .env file is read; `sops exec-env` keeps them',
-  hint: 'if the quotes are part of the value, correct it with `plenum set`',
+  text: 'imported without the quotes, as in a .env file, although `sops exec-env` would keep them',
+  hint: 'if the quotes are part of the value, fix the value with `plenum set`',
 }
 const UNQUOTED = {
-  text: 'imported as `sops exec-env` passes it; a decrypted .env file gives another value, because of " #", \\n, ${…} or spaces',
-  hint: 'if Airflow gets a decrypted .env file, import that: `sops decrypt FILE | plenum import env-file - --yes`',
+  text: 'imported as `sops exec-env` passes it; a decrypted .env file would give a different value because of " #", \\n, ${…} or spaces',
+  hint: 'if Airflow uses a decrypted .env file, import that file instead: `sops decrypt FILE | plenum import env-file - --yes`',
 }

@@ -100,7 +100,12 @@ export class VariableCollector {
       const holder = this.#text(placed.node, 'secretName')
       if (name === undefined) return []
       if (holder === undefined || holder === '') {
-        this.#shape(placed, name, 'it has no secretName', 'name the Kubernetes secret, or remove the entry')
+        this.#shape(
+          placed,
+          name,
+          'the item has no secretName',
+          'set secretName to the name of the Kubernetes Secret, or remove the item',
+        )
         return []
       }
       const key = this.#text(placed.node, 'secretKey') ?? 'value'
@@ -137,15 +142,15 @@ export class VariableCollector {
       this.#shape(
         from,
         `${this.#prefix}${path}`,
-        'it is no mapping',
-        'write the name of each as a key, with its data below',
+        'expected a mapping',
+        'use the name of each Secret or ConfigMap as a key, with its data nested under it',
       )
       return []
     }
     return [...from.node.entries].flatMap(([name, placed]) => {
       if (placed.node.kind !== 'map') {
         if (!isNothing(placed.node))
-          this.#shape(placed, name, `it is no mapping`, 'write "data" or "stringData" below it')
+          this.#shape(placed, name, 'expected a mapping', 'add "data" or "stringData" under the name')
         return []
       }
       return this.keys(placed.node, { kind, name }, `${path}.${name}`)
@@ -169,8 +174,8 @@ export class VariableCollector {
       this.#shape(
         from,
         `${this.#prefix}${path}`,
-        'it is no mapping of names to values',
-        'write KEY: value, a line for each',
+        'expected a mapping of names to values',
+        'write one KEY: value pair per line',
       )
       return []
     }
@@ -179,9 +184,10 @@ export class VariableCollector {
 
   #dataEntry(key: string, placed: Placed, path: string, isEncoded: boolean): Given | undefined {
     if (this.#isBroken(placed, key)) return undefined
-    if (holdsTemplate(key)) return this.#template(placed, undefined, 'its name holds a template')
+    if (holdsTemplate(key)) return this.#template(placed, undefined, 'the name contains a template')
     const { node } = placed
-    if (node.kind !== 'scalar') return this.#shape(placed, key, 'its value is a list or a mapping', 'write a text')
+    if (node.kind !== 'scalar')
+      return this.#shape(placed, key, 'the value is a list or a mapping', 'write the value as a string')
     if (this.#isStrict && holdsTemplate(node.text)) return this.#template(placed, key, HOLDS)
     const { text, notes } = scalarText(node, 'kubernetes')
     // A placeholder that is not encoded is passed on as it is, to be refused for what it is.
@@ -215,8 +221,8 @@ export class VariableCollector {
       this.#shape(
         placed,
         `${this.#prefix}extraEnvFrom`,
-        'it names neither a secret nor a config map',
-        'write secretRef with a name below',
+        'the item does not refer to a Secret or ConfigMap',
+        'add secretRef with a name under it',
       )
       return []
     })
@@ -240,7 +246,7 @@ export class VariableCollector {
     const value = placed.node.entries.get('value')
     if (value === undefined) return this.#given(name, path, placed, NOTHING)
     if (value.node.kind !== 'scalar')
-      return this.#shape(placed, name, 'its value is a list or a mapping', 'write a text')
+      return this.#shape(placed, name, 'the value is a list or a mapping', 'write the value as a string')
     if (this.#isStrict && holdsTemplate(value.node.text)) return this.#template(placed, name, HOLDS)
     const { text, notes } = scalarText(value.node, readBy)
     const reference = /^AIRFLOW_(?:CONN|VAR)_/.test(name) ? kubernetesReference(text) : undefined
@@ -256,8 +262,8 @@ export class VariableCollector {
     const name = this.#text(placed.node, key)
     if (this.#isBroken(placed, name)) return undefined
     if (name === undefined || name === '')
-      return this.#shape(placed, undefined, `it has no ${key}`, 'name it, or remove it')
-    return holdsTemplate(name) ? this.#template(placed, undefined, 'its name holds a template') : name
+      return this.#shape(placed, undefined, `the item has no ${key}`, 'add a name, or remove the item')
+    return holdsTemplate(name) ? this.#template(placed, undefined, 'the name contains a template') : name
   }
 
   #text(node: Placed['node'], key: string): string | undefined {
@@ -272,7 +278,7 @@ export class VariableCollector {
     const list = this.#nested(from)
     if (list === undefined) return []
     if (list.kind !== 'list') {
-      this.#shape(from, `${this.#prefix}${path}`, 'it is no list', 'begin each entry with "-"')
+      this.#shape(from, `${this.#prefix}${path}`, 'expected a list', 'start each item with "-"')
       return []
     }
     return list.items.map((item) => placedItem(from.file, item))
@@ -315,7 +321,7 @@ export class VariableCollector {
   }
 }
 
-const HOLDS = 'its value holds a template, which is not executed'
+const HOLDS = 'the value contains a template, which Plenum does not render'
 const NOTHING: GivenValue = { kind: 'text', value: sensitive(''), notes: [] }
 
 function referenceOf({ entries }: MergedMap): GivenValue | undefined {

@@ -60,11 +60,11 @@ export function decide(
 /** The paths of what is read from a manifest begin with it. */
 export const MANIFEST = 'manifest '
 export const IN_MANIFEST =
-  'once Airflow reads Vault, remove the variable from its pods, then the key from its Secret; look into the history of a committed manifest too'
+  'once Airflow reads from Vault, remove the variable from the pods, then remove the key from the Secret; if the manifest is committed, check its history too'
 const DIFFERS =
-  'the values set it to different values, and Vault has only one: remove them when the other is not needed'
+  'the chart values define this variable with different values, but Vault stores only one; remove the definitions once you no longer need the other value'
 const UNREACHED =
-  'these values give its Secret or ConfigMap to no container: remove the key when you know that nothing else reads it'
+  'the chart values do not pass this Secret or ConfigMap to any container; remove the key once you are sure that nothing else reads it'
 
 /** Identifies a secret or config map. Blanks do not count, because people write `{{ .Release.Name }}` also without. */
 function nameOf({ kind, name }: Holder): string {
@@ -95,7 +95,7 @@ function outside(taken: GivenValues['taken'], made: ReadonlySet<string>): Findin
       referenceFinding(
         placed,
         undefined,
-        `every key of the Kubernetes ${holder.kind} ${JSON.stringify(holder.name)} is given to the containers; its values are not in this file`,
+        `containers get every key of the Kubernetes ${holder.kind} ${JSON.stringify(holder.name)}, whose values are not in this file`,
       ),
     )
 }
@@ -107,7 +107,7 @@ function referenceFinding(placed: Placed, id: string | undefined, text: string):
     where: placedAt(placed),
     id,
     text,
-    hint: 'give the Secret too: `kubectl get secret NAME -o yaml | plenum import helm FILE -`',
+    hint: 'include the Secret in the import: `kubectl get secret NAME -o yaml | plenum import helm FILE -`',
   }
 }
 
@@ -128,12 +128,12 @@ function winner(all: readonly Given[], findings: Finding[]): Omit<Decision, 'par
     // A setting of Airflow itself is where it should be, and needs no finding.
     if (given.name.startsWith('AIRFLOW__')) return undefined
     const { kind, name } = value.holder
-    const text = `its value lies in the Kubernetes ${kind} ${JSON.stringify(name)}, and not in this file`
+    const text = `the value is stored in the Kubernetes ${kind} ${JSON.stringify(name)}, not in this file`
     findings.push(referenceFinding(given.placed, given.name, text))
     return undefined
   }
   const also = equal.map(
-    ({ placed }): Note => ({ kind: 'dialect', text: `it is also at ${placedAt(placed)}, with the same value` }),
+    ({ placed }): Note => ({ kind: 'dialect', text: `also set at ${placedAt(placed)} with the same value` }),
   )
   return { given, value: value.value, notes: [...value.notes, ...also] }
 }
@@ -162,7 +162,7 @@ function differs(given: Given, other: Given): Finding {
     code: 'import-helm-differs',
     where: placedAt(other.placed),
     id: given.name,
-    text: `${other.path} has another value for it than ${given.path} at ${placedAt(given.placed)}, which tasks get and which is imported`,
-    hint: 'if both are needed, give one of them another name: Vault has one value for a name',
+    text: `${other.path} sets a different value from ${given.path} at ${placedAt(given.placed)}; the latter is imported, because tasks use it`,
+    hint: 'if you need both values, rename one of the variables, because Vault stores one value per name',
   }
 }

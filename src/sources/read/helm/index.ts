@@ -71,7 +71,7 @@ export function readHelm(files: readonly TextFile[]): Reading {
   return {
     source: 'helm',
     label: files.map(({ shown }) => shown).join(', '),
-    facts: [...(settings === 0 ? [] : [`${settings} settings of Airflow itself, left out`]), ...rest.facts],
+    facts: [...(settings === 0 ? [] : [`${settings} Airflow settings skipped`]), ...rest.facts],
     versions,
     environment,
     backendArguments: kwargs,
@@ -96,12 +96,12 @@ function valuesOf([first, second]: readonly Placed[], findings: Finding[]): Merg
     shape(
       second,
       'warning',
-      'it has several YAML documents with values; only the first is read',
-      'put each into a file',
+      'the file has several YAML documents with chart values; only the first is read',
+      'put each document in a separate file',
     )
   if (first === undefined) return NO_VALUES
   if (first.node.kind === 'map') return first.node
-  shape(first, 'error', 'it is no mapping, as values are', 'is it a values file?')
+  shape(first, 'error', 'chart values must be a YAML mapping', 'check that this is a Helm values file')
   return NO_VALUES
 }
 

@@ -22,7 +22,7 @@ export function listedObjects(airflow: MergedMap, findings: Finding[]): FoundEnt
     const placed = airflow.entries.get(list.name)
     if (placed === undefined || isNothing(placed.node)) return []
     if (placed.node.kind !== 'list') {
-      findings.push(shape(placedAt(placed), `airflow.${list.name}`, 'it is no list', 'begin each entry with "-"'))
+      findings.push(shape(placedAt(placed), `airflow.${list.name}`, 'expected a list', 'start each item with "-"'))
       return []
     }
     const templates = airflow.entries.get(`${list.name}Templates`)?.node
@@ -36,8 +36,11 @@ export function listedObjects(airflow: MergedMap, findings: Finding[]): FoundEnt
       }
       const before = objects.get(one.id)
       if (before !== undefined) {
-        const text = `it is also at ${one.origin.where}, which the chart uses`
-        findings.push({ ...shape(before.origin.where, one.id, text, 'remove one of the two'), severity: 'warning' })
+        const text = `also defined at ${one.origin.where}; the chart uses that later definition`
+        findings.push({
+          ...shape(before.origin.where, one.id, text, 'remove one of the two definitions'),
+          severity: 'warning',
+        })
       }
       objects.set(one.id, one)
     }
@@ -64,18 +67,21 @@ const LISTS: readonly List[] = [
 function readEntry(spot: YamlSpot, node: YamlNode, list: List, templates: ReadonlySet<string>): FoundEntry | Finding {
   const where = placedAt(spot)
   const refuse = (text: string, hint: string, id?: string): Finding => shape(where, id, text, hint)
-  if (isBroken(spot.file, spot.span)) return refuse('a line of it is not UTF-8; it is not imported', 'save it as UTF-8')
-  if (node.kind !== 'map') return refuse('it is no mapping', `write ${list.id} and ${list.needed}`)
+  if (isBroken(spot.file, spot.span))
+    return refuse('the item is not imported, because one of its lines is not valid UTF-8', 'save the file as UTF-8')
+  if (node.kind !== 'map')
+    return refuse('the item must be a mapping', `write the item as a mapping with ${list.id} and ${list.needed}`)
   const fields = fieldsOf(node, list.needed)
   const id = fields.get(list.id)?.text
-  if (id === undefined) return refuse(`it has no ${list.id}`, 'name it, or remove it')
+  if (id === undefined) return refuse(`the item has no ${list.id}`, 'add the missing field, or remove the item')
   if ([...node.entries.values()].some((item) => item.node.kind !== 'scalar')) {
-    return refuse('one of its fields is a list or a mapping', 'write a text', id)
+    return refuse('a field of the item is a list or a mapping', 'write the field as a string', id)
   }
-  if (!fields.has(list.needed)) return refuse(`it has no ${list.needed}, which the chart needs`, 'write it', id)
+  if (!fields.has(list.needed))
+    return refuse(`the item has no ${list.needed}, which the chart requires`, 'add the missing field', id)
   if ([...fields.values()].some(({ text }) => namesIn(text).some((name) => templates.has(name)))) {
-    const text = `a part of it lies in Kubernetes, as airflow.${list.name}Templates says, and not in this file`
-    const hint = '`plenum import airflow-db` imports what the chart has made of it'
+    const text = `part of the value comes from Kubernetes through airflow.${list.name}Templates and is not in this file`
+    const hint = 'run `plenum import airflow-db` to import the complete value that the chart wrote to the database'
     return { severity: 'error', code: 'import-helm-reference', where, id, text, hint }
   }
   const origin: Origin = { source: 'helm', where, place: { kind: 'file', file: spot.file.path } }

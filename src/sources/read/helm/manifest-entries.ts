@@ -45,11 +45,11 @@ const OTHER_TYPE = /^(?:helm\.sh|bootstrap\.kubernetes\.io)\/|^kubernetes\.io\/(
 
 /** `reached`: the keys that the values refer to. */
 export function manifestEntries(manifests: Manifests, reached: Set<Given>, findings: Finding[]): ManifestEntries {
-  const said: Finding[] = []
+  const containerFindings: Finding[] = []
   const usable = usableKeys(manifests)
   const decisions = manifests.containers
     .filter(mayRunAirflow)
-    .flatMap((container) => decide(container, usable, reached, said))
+    .flatMap((container) => decide(container, usable, reached, containerFindings))
     .filter(({ given }) => !CHART_VARIABLES.has(given.name))
   const labelled: FoundEntry[] = []
   let skipped = 0
@@ -60,16 +60,19 @@ export function manifestEntries(manifests: Manifests, reached: Set<Given>, findi
     const rest = keysOf(holder).filter((key) => !reached.has(key) && (label === undefined || key.name !== 'value'))
     const ours = isOther ? [] : rest.filter(({ name }) => !CHART_KEY.test(name))
     if (isOther || (ours.length === 0 && rest.length > 0)) skipped += 1
-    decisions.push(...decide({ set: [], held: ours.filter(isVariable), taken: [] }, [], reached, said))
+    decisions.push(...decide({ set: [], held: ours.filter(isVariable), taken: [] }, [], reached, containerFindings))
     const unused = ours.filter((key) => key.holder.kind === 'secret' && !isVariable(key))
     if (unused.length > 0) findings.push(unusedFinding(holder.object, unused))
   }
   // Every container of a release has the same variables.
-  findings.push(...distinct(said, ({ code, id, text }) => [code, id, text]), ...manifests.sealed.map(sealedFinding))
+  findings.push(
+    ...distinct(containerFindings, ({ code, id, text }) => [code, id, text]),
+    ...manifests.sealed.map(sealedFinding),
+  )
   return {
     decisions: distinct(decisions, ({ given, value }) => [given.name, value.reveal()]),
     labelled,
-    facts: skipped === 0 ? [] : [`${plural(skipped, 'Secret')} of Kubernetes, Helm or Airflow itself, left out`],
+    facts: skipped === 0 ? [] : [`${plural(skipped, 'Secret')} skipped (internal to Kubernetes, Helm or Airflow)`],
   }
 }
 
@@ -89,13 +92,14 @@ function labelledEntry(holder: KeyHolder, { kind, id, team }: Label, findings: F
   if (kind === 'setting') return []
   const key = keysOf(holder).find(({ name }) => name === 'value')
   if (key?.value.kind !== 'text') {
-    const text = 'its Secret has the label of Airflow, and no key `value`'
-    const hint = 'rename the key, or store the value with `plenum add`'
+    const text = 'the Secret has an Airflow label but no `value` key'
+    const hint = 'rename the key to `value`, or store the value with `plenum add`'
     const missing = { severity: 'error', code: 'import-helm-shape', where: placeOf(holder.object), text, hint } as const
     findings.push({ ...(key?.value.kind === 'unreadable' ? key.value.finding : missing), id })
     return []
   }
-  const instruction = 'delete the Secret once Airflow reads Vault; look into the history of a committed manifest too'
+  const instruction =
+    'delete the Secret once Airflow reads from Vault; if the manifest is committed, check its history too'
   const place = { kind: 'file', file: key.placed.file.path, instruction } as const
   const object = namedObject(
     { kind, id, team },
@@ -118,11 +122,11 @@ function unusedFinding(object: Placed, keys: readonly Key[]): Finding {
     code: 'import-helm-unused-key',
     where: placeOf(object),
     id: undefined,
-    text: `no container here gets these keys of the Secret ${JSON.stringify(textBelow(object, 'metadata', 'name'))}, so they are not imported: ${abridged(
+    text: `these keys of the Secret ${JSON.stringify(textBelow(object, 'metadata', 'name'))} are not imported, because no container in the files uses them: ${abridged(
       keys.map(({ name }) => name),
       5,
     )}`,
-    hint: 'give the values or the workloads too: `kubectl get secret,deployment,statefulset -o yaml`',
+    hint: 'include the chart values or the workloads in the import: `kubectl get secret,deployment,statefulset -o yaml`',
   }
 }
 
@@ -132,7 +136,7 @@ function sealedFinding(object: Placed): Finding {
     code: 'import-helm-reference',
     where: placeOf(object),
     id: undefined,
-    text: `the ${textBelow(object, 'kind')} ${JSON.stringify(textBelow(object, 'metadata', 'name'))} has no values; only the Secret in the cluster has them`,
-    hint: 'import that: `kubectl get secret NAME -o yaml | plenum import helm -`',
+    text: `the ${textBelow(object, 'kind')} ${JSON.stringify(textBelow(object, 'metadata', 'name'))} has no readable values; they are only in the Secret in the cluster`,
+    hint: 'import the Secret instead: `kubectl get secret NAME -o yaml | plenum import helm -`',
   }
 }

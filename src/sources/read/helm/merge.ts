@@ -91,15 +91,15 @@ const OF_INTEREST =
 function replaced(before: Placed, after: Placed, path: readonly string[]): Finding[] {
   const name = path.join('.')
   if (!OF_INTEREST.test(name) || isEmpty(before.node) || written(before.node) === written(after.node)) return []
-  const what = isNothing(after.node) ? 'removed' : 'replaced as a whole'
+  const what = isNothing(after.node) ? 'removed' : 'replaced entirely'
   return [
     {
       severity: 'warning',
       code: 'import-helm-replaced',
       where: placedAt(before),
       id: name,
-      text: `it is ${what} by ${placedAt(after)}; the value here is not read`,
-      hint: 'Helm merges mappings alone: remove it here, or write it there if it is still wanted',
+      text: `this value is not read, because it is ${what} by ${placedAt(after)}`,
+      hint: 'remove the value here, or move it to the later file if you still need it; Helm merges only mappings',
     },
   ]
 }

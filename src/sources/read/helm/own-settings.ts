@@ -92,8 +92,8 @@ function secretFinding(path: string, placed: Placed): Finding {
     code: 'import-setting-secret',
     where: placedAt(placed),
     id: path,
-    text: `${path} holds a secret in clear text; it is for Airflow itself or a service beside it, and is not imported`,
-    hint: 'name a Kubernetes secret in its place: the chart has a value for that',
+    text: `${path} contains a plaintext secret; it configures Airflow or a supporting service, so it is not imported`,
+    hint: "store the value in a Kubernetes Secret, and refer to it with the chart's matching Secret name setting",
   }
 }
 

@@ -22,7 +22,7 @@ export function templateFinding(where: string, id: string | undefined, text: str
     where,
     id,
     text,
-    hint: 'templates are not executed: `helm template … | plenum import helm -` imports the result',
+    hint: 'Plenum does not render templates; import the rendered chart with `helm template … | plenum import helm -`',
   }
 }
 
@@ -37,21 +37,21 @@ export function readNested(
   const masked = isExecuted ? maskTemplates(text) : { text, templates: [], alone: [] }
   const where = placedAt(placed)
   if (masked === undefined) {
-    const said = 'templates decide which lines this text has; nothing of it is read'
-    findings.push(templateFinding(where, undefined, said))
+    const message = 'this block is skipped, because templates control which lines it contains'
+    findings.push(templateFinding(where, undefined, message))
     return undefined
   }
   const firstLine = firstLineOf(text, placed)
   const inner: Finding[] = []
   const documents = readLocatedYaml({ shown: '', text: masked.text, findings: inner })
   if (documents.length === 0 && inner.length > 0 && masked.templates.length > 0) {
-    const said = 'this text is YAML only after its templates were executed; nothing of it is read'
-    findings.push(templateFinding(where, undefined, said))
+    const message = 'this block is skipped, because it is not valid YAML until its templates are rendered'
+    findings.push(templateFinding(where, undefined, message))
     return undefined
   }
   for (const line of masked.alone) {
-    const said = 'this is a template on its own; what it inserts is not read'
-    findings.push(templateFinding(lineAt(placed, firstLine, line), undefined, said))
+    const message = 'this line contains only a template, whose output is not imported'
+    findings.push(templateFinding(lineAt(placed, firstLine, line), undefined, message))
   }
   for (const finding of inner) {
     const line = Number(/^:(\d+):/.exec(finding.where)?.[1] ?? 1)

@@ -80,7 +80,7 @@ export async function readVaultSource(client: VaultClient, options: VaultSourceO
   const empty = isEmpty && listing.findings.length === 0 ? [nothingThere(folder)] : []
   return {
     source: 'vault',
-    label: `${folder} of the Vault at ${client.address}`,
+    label: `${folder} in the Vault at ${client.address}`,
     facts: factsOf(
       version,
       secrets.map(({ raw }) => raw),
@@ -127,7 +127,7 @@ function objectOf(mount: string, { path, raw, recognised }: Secret): Result {
     findings: [{ ...finding, where, id }],
   })
   if (raw.kind === 'absent') {
-    const text = 'it was deleted while the rest was read'
+    const text = 'the secret was deleted while the source was being read'
     return nothing({ severity: 'warning', code: 'import-vault-gone', text, hint: undefined })
   }
   if (raw.kind === 'deleted') {
@@ -161,31 +161,32 @@ function objectOf(mount: string, { path, raw, recognised }: Secret): Result {
       ...form.notes,
       ...metadataNotes,
       ...versionNotes(raw.gone, 'deleted or destroyed'),
-      ...versionNotes(unreadable, 'not readable for Airflow'),
+      ...versionNotes(unreadable, 'unreadable by Airflow'),
     ],
     customMetadata,
   }
   return { kind: 'found', path, found, older, findings: [] }
 }
 
-const UNDELETE = 'undelete the version in the source if you want to import it'
+const UNDELETE = 'to import the secret, undelete the version in the source Vault'
 
 function deletedText({ version, destroyed, standing }: Extract<RawSecret, { kind: 'deleted' }>): string {
-  const older = standing === 0 ? '' : `; ${plural(standing, 'older one still exists', 'older ones still exist')}`
-  return `its newest version (${version}) is ${destroyed ? 'destroyed' : 'deleted'}, so there is no value${older}`
+  const older =
+    standing === 0 ? '' : `; ${plural(standing, 'older version still exists', 'older versions still exist')}`
+  return `the latest version (${version}) is ${destroyed ? 'destroyed' : 'deleted'}, so the secret has no value${older}`
 }
 
 function placeNotes(where: string, { kind, superfluous }: Recognised): Note[] {
   if (superfluous === undefined) return []
-  const right = kind === 'secret' ? 'nobody looks' : "Airflow's backend never asks"
-  const text = `it lies at ${where}, with ${JSON.stringify(superfluous)} in its path once too often, where ${right}; it is imported to the right path`
+  const right = kind === 'secret' ? 'clients never look it up' : "Airflow's backend never finds it"
+  const text = `the path ${where} has an extra ${JSON.stringify(superfluous)}, so ${right}; the entry is imported to the correct path`
   return [{ kind: 'normalised', text }]
 }
 
 function versionNotes(versions: readonly number[], what: string): Note[] {
   if (versions.length === 0) return []
   const [noun, verb] = versions.length === 1 ? ['version', 'is'] : ['versions', 'are']
-  return [{ kind: 'lossy', text: `${noun} ${versions.join(', ')} ${verb} ${what}, and not imported` }]
+  return [{ kind: 'lossy', text: `${noun} ${versions.join(', ')} ${verb} ${what} and will not be imported` }]
 }
 
 /**
@@ -198,7 +199,7 @@ function foreignMetadata(metadata: CustomMetadata): { customMetadata: CustomMeta
   const taken = Object.keys(metadata).filter(isOurs)
   if (taken.length === 0 || isMarked(metadata)) return { customMetadata, notes: [] }
   const names = taken.map((key) => JSON.stringify(key)).join(', ')
-  const text = `its custom metadata ${names} uses keys of Plenum itself, and is not imported`
+  const text = `custom metadata ${names} is not imported, because Plenum reserves these keys`
   return { customMetadata, notes: [{ kind: 'kept-aside', text }] }
 }
 
@@ -212,13 +213,13 @@ function factsOf(version: KvVersion, secrets: readonly RawSecret[]): string[] {
     ...(newestOnly === 0
       ? []
       : [
-          `the token may not read the metadata of ${newestOnly}: their older versions and custom metadata are not known`,
+          `the token cannot read the metadata of ${newestOnly} of the secrets, so their older versions and custom metadata are unknown`,
         ]),
   ]
 }
 
 function nothingThere(folder: string): Finding {
-  const text = 'there are no secrets there'
-  const hint = 'is it the right mount and folder? `vault kv list` shows what there is'
+  const text = 'no secrets found at this path'
+  const hint = 'check the mount and folder with `vault kv list`'
   return { severity: 'warning', code: 'import-vault-empty', where: folder, id: undefined, text, hint }
 }

@@ -52,14 +52,14 @@ export async function listSource(client: VaultClient, options: ListingOptions): 
     if (folders.length === 0) return { paths: paths.sort(), findings }
     if (depth > DEEPEST) {
       findings.push(
-        ...folders.map((folder) => folderFinding(options, folder, `it lies deeper than ${DEEPEST} folders`)),
+        ...folders.map((folder) => folderFinding(options, folder, `it is nested more than ${DEEPEST} folders deep`)),
       )
       return { paths: paths.sort(), findings }
     }
     const listed = await mapBounded(folders, concurrency, async (folder) => {
       const answer = await children(client, options, options.version, folder)
       if (answer.kind === 'keys') return answer.keys.map((key) => `${folder}${key}`)
-      findings.push(folderFinding(options, folder, 'the token may not list it'))
+      findings.push(folderFinding(options, folder, 'the token does not have permission to list it'))
       return []
     })
     level = listed.flat().sort()
@@ -94,21 +94,25 @@ async function checkVersion(client: VaultClient, options: ListingOptions): Promi
 }
 
 export function otherVersion(mount: string, found: KvVersion): ImportError {
-  const message = `the mount ${mount} is KV version ${found}, and was read as version ${found === 1 ? 2 : 1}`
-  return new ImportError('import-vault-version', message, { hint: `say that it is version ${found}` })
+  const message = `mount ${mount} is KV version ${found}, not version ${found === 1 ? 2 : 1}`
+  return new ImportError('import-vault-version', message, { hint: `pass --kv-version ${found}` })
 }
 
 function refusal({ mount, prefix }: ListingOptions, error: VaultError): ImportError {
   const folder = prefix === '' ? mount : `${mount}/${prefix}`
   if (error.code === 'vault-denied') {
-    const hint = 'give the token list and read there; for KV version 2 that is on metadata/ and data/'
-    return new ImportError('import-vault-denied', `the token may not list ${folder} at ${error.address}`, {
-      hint,
-      cause: error,
-    })
+    const hint = 'grant the token list and read on this path (for KV version 2, under metadata/ and data/)'
+    return new ImportError(
+      'import-vault-denied',
+      `the token does not have permission to list ${folder} at ${error.address}`,
+      {
+        hint,
+        cause: error,
+      },
+    )
   }
-  const hint = '`vault secrets list` shows the mounts and their types'
-  const message = `${mount} is no KV mount of the Vault at ${error.address}`
+  const hint = 'run `vault secrets list` to see the mounts and their types'
+  const message = `${mount} is not a KV mount in the Vault at ${error.address}`
   return new ImportError('import-vault-mount', message, { hint, cause: error })
 }
 
@@ -118,7 +122,7 @@ function folderFinding({ mount }: ListingOptions, folder: string, why: string): 
     code: 'import-vault-folder',
     where: `${mount}/${folder}`,
     id: undefined,
-    text: `what lies below was not read: ${why}`,
-    hint: 'read it with another token, or name it as the prefix of an import of its own',
+    text: `folder skipped: ${why}`,
+    hint: 'use another token, or import the folder separately with --prefix',
   }
 }

@@ -63,14 +63,22 @@ export async function readRawSecret(client: VaultClient, path: string, options: 
     return await (options.version === 2 ? readVersioned : readPlain)(client, path, options)
   } catch (error) {
     if (error instanceof VaultUsageError)
-      return { kind: 'unreadable', code: 'import-vault-path', text: 'its path cannot be asked for' }
+      return {
+        kind: 'unreadable',
+        code: 'import-vault-path',
+        text: "the secret's path is not valid in a Vault request",
+      }
     if (!(error instanceof VaultError)) throw error
     if (error.code === 'vault-denied')
-      return { kind: 'unreadable', code: 'import-vault-denied', text: 'the token may not read it' }
+      return {
+        kind: 'unreadable',
+        code: 'import-vault-denied',
+        text: 'the token does not have permission to read this secret',
+      }
     if (error.code === 'vault-malformed-answer')
       return { kind: 'unreadable', code: 'import-vault-shape', text: error.message }
     if (error.code === 'vault-too-large')
-      return { kind: 'unreadable', code: 'import-vault-shape', text: 'it is too large to read' }
+      return { kind: 'unreadable', code: 'import-vault-shape', text: 'the secret is too large to read' }
     throw error
   }
 }
