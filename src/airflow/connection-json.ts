@@ -1,10 +1,11 @@
 /**
- * Reads and writes connections as JSON, the form that `AIRFLOW_CONN_*` variables, `--conn-json` and secrets in Vault
- * have. Reading follows `Connection.from_json` of Airflow 2.11.2 and 3.3.2: the type is normalised, a port given as
- * text becomes a number, and `extra` may be an object or its JSON text. Instead of the fields there may be a `uri`,
- * with or without a description.
+ * Parses and formats connections as JSON, the format used by `AIRFLOW_CONN_*` variables, `--conn-json` and secrets in
+ * Vault. Parsing follows `Connection.from_json` in Airflow 2.11.2 and 3.3.2: the type is normalised, a string port
+ * becomes a number, and `extra` may be an object or a JSON string. A `uri`, with an optional description, may replace
+ * the other fields.
  *
- * It is stricter than Airflow in one point: it refuses a field that must be text and is not, which Airflow passes on.
+ * The parser is stricter than Airflow in one respect: it rejects a non-string value in a string field, which Airflow
+ * passes through.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import {
@@ -21,7 +22,10 @@ import { AirflowFormatError } from './errors.ts'
 import { storedConnection } from './stored.ts'
 import { parseUnambiguousUri } from './uri.ts'
 
-/** @throws {AirflowFormatError} 'airflow-json', 'airflow-extra', or 'airflow-uri' for the URI in it. */
+/**
+ * Parses a connection from JSON.
+ * @throws {AirflowFormatError} 'airflow-json', 'airflow-extra', or 'airflow-uri' if its `uri` is invalid.
+ */
 export function parseConnectionJson(connId: string, json: Sensitive<string>): Connection {
   const record = parseJsonText(json.reveal())?.value
   if (!isJsonObject(record)) throw refused(connId, 'is not a valid JSON object')
@@ -45,8 +49,8 @@ export function parseConnectionJson(connId: string, json: Sensitive<string>): Co
 const KEYS: readonly string[] = [...CONNECTION_FIELDS, 'uri']
 
 /**
- * Describes unknown keys without naming them, because such a name may be a part of a value: YAML reads `rest` in
- * `{ password: first,rest }` as a key.
+ * Describes unknown keys without showing them, because such a key may be part of a secret: YAML parses `rest` in `{
+ * password: first,rest }` as a key.
  */
 function describeUnknown(unknown: readonly string[]): string {
   const bare = (key: string): string => key.toLowerCase().replaceAll(/[\s_-]/g, '')
@@ -65,7 +69,7 @@ function inUri(connId: string, record: JsonObject): Connection {
   return { ...parseUnambiguousUri(connId, sensitive(uri)), description: textOf(connId, record, 'description') }
 }
 
-/** The connection as JSON, with the keys of `storedConnection` and without empty fields. */
+/** Formats a connection as JSON, with the keys of `storedConnection` and without empty fields. */
 export function formatConnectionJson(connection: Connection): Sensitive<string> {
   return storedConnection(connection).map((stored) => JSON.stringify(stored))
 }

@@ -1,15 +1,15 @@
 /**
- * Reads `sql_alchemy_conn`, the URL by which Airflow reaches its database, by SQLAlchemy's rules.
+ * Parses `sql_alchemy_conn`, Airflow's database URL, following SQLAlchemy's rules.
  *
  *   postgresql+psycopg2://user:p%40ss@db.example.com:5432/airflow?sslmode=verify-full&sslrootcert=/etc/ca.pem
  *   mysql+pymysql://user:…@db/airflow?unix_socket=/run/mysqld/mysqld.sock
  *   sqlite:////home/airflow/airflow.db
  *
- * Invariant: no error and no label holds user, password or query. A host, database or query with "@" in it is refused,
- * because it probably holds a part of a password that was not percent-encoded.
+ * Invariant: errors and labels never contain the user, password or query. A host, database or query that contains "@"
+ * is rejected, because it probably includes part of a password that was not percent-encoded.
  *
- * The driver in the URL (`+psycopg2`) is ignored. Drivers differ in the names of a few parameters, and the common ones
- * are understood. Other parameters are ignored, as they are meant for the Python driver.
+ * The driver name (`+psycopg2`) is ignored. Drivers use different names for a few parameters, and the common names are
+ * supported. Other parameters are ignored, because they are meant for the Python driver.
  */
 import { resolve } from 'node:path'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -21,16 +21,19 @@ export type DatabaseKind = 'postgres' | 'mysql' | 'sqlite'
 
 export interface DatabaseTarget {
   readonly kind: DatabaseKind
-  /** Without the driver's name. */
+  /** The database URL, without the driver name. */
   readonly dsn: Sensitive<string>
-  /** For people, without credentials: `PostgreSQL at db.example.com:5432/airflow`. */
+  /** The display name, without credentials: `PostgreSQL at db.example.com:5432/airflow`. */
   readonly label: string
-  /** `[database] sql_alchemy_schema`. */
+  /** The value of Airflow's `[database] sql_alchemy_schema` setting. */
   readonly schema: string | undefined
 }
 
 export interface Endpoint {
-  /** With `socket`, `path` is its folder for PostgreSQL and the socket itself for MySQL. */
+  /**
+   * For `socket`, `path` is the socket's folder in PostgreSQL and the socket file in MySQL. For `tcp`, `path` is the
+   * host.
+   */
   readonly kind: 'tcp' | 'socket'
   readonly path: string
   readonly port: number
@@ -40,17 +43,17 @@ export interface ServerDsn {
   readonly kind: 'postgres' | 'mysql'
   readonly user: string | undefined
   readonly password: string | undefined
-  /** At least one; tried in this order. */
+  /** The servers to try, in order. */
   readonly endpoints: readonly [Endpoint, ...Endpoint[]]
   readonly database: string
   readonly tls: TlsWish
-  /** PostgreSQL's `options`: `-csearch_path=airflow`. */
+  /** PostgreSQL's `options` parameter, such as `-csearch_path=airflow`. */
   readonly options: string | undefined
 }
 
 export interface SqliteDsn {
   readonly kind: 'sqlite'
-  /** Absolute. */
+  /** The absolute path of the database file. */
   readonly path: string
 }
 
@@ -77,12 +80,13 @@ const KINDS: ReadonlyMap<string, DatabaseKind> = new Map([
   ['sqlite', 'sqlite'],
 ])
 
-/** Splits a URL into its parts as SQLAlchemy does. A password may hold everything but "@". */
+/** Splits a URL into its parts as SQLAlchemy does. A password may contain any character except "@". */
 const URL_PARTS =
   /^(?<name>[\w+]+):\/\/(?:(?<user>[^:/]*)(?::(?<password>[^@]*))?@)?(?:\[(?<v6>[^/?\]]+)\]|(?<host>[^/:?]*))(?::(?<port>[^/?]*))?(?:\/(?<database>[^?]*))?(?:\?(?<query>.*))?$/su
 
 /**
- * What the URL says, with the credentials in clear, for the code that connects.
+ * Parses a URL into connection parameters. The result contains plaintext credentials, so it is only for code that
+ * connects.
  * @throws {AirflowDatabaseError} 'import-dsn'
  */
 export function readDsn(dsn: Sensitive<string>): Dsn {
@@ -111,10 +115,10 @@ type Parts = Readonly<Record<string, string | undefined>>
 
 const POSTGRES_PORT = 5432
 const MYSQL_PORT = 3306
-/** Where Debian, Red Hat and the official images put it; libpq looks there when no host is given. */
+/** The socket folder on Debian, Red Hat and the official images, which libpq uses if no host is specified. */
 const POSTGRES_SOCKETS = '/var/run/postgresql'
 
-/** `?host=` may come several times or hold a list, with `?port=` beside it. */
+/** Returns the servers of a PostgreSQL URL. `?host=` and `?port=` may be repeated or contain comma-separated lists. */
 function postgresEndpoints(parts: Parts, query: URLSearchParams): [Endpoint, ...Endpoint[]] {
   const ports = query.getAll('port').flatMap((text) => text.split(','))
   const own = parts['v6'] ?? parts['host'] ?? ''
@@ -177,7 +181,7 @@ export function labelOf(dsn: Dsn): string {
     : `${product} at ${where}/${dsn.database}`
 }
 
-/** `db.example.com:5432`, `[::1]:5432`, `socket /run/postgresql`. */
+/** Formats an endpoint for display: `db.example.com:5432`, `[::1]:5432`, `socket /run/postgresql`. */
 export function nameOf({ kind, path, port }: Endpoint): string {
   if (kind === 'socket') return `socket ${path}`
   return path.includes(':') ? `[${path}]:${port}` : `${path}:${port}`
@@ -195,7 +199,7 @@ function refused(what: string): AirflowDatabaseError {
   })
 }
 
-/** The URL of a SQLite file, which is Airflow's default. */
+/** Returns the URL of a SQLite file, which is Airflow's default kind of database. */
 export function sqliteUrl(path: string): Sensitive<string> {
   return sensitive(`sqlite:///${path}`)
 }

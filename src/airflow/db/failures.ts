@@ -1,13 +1,13 @@
 /**
- * Turns an error of a database driver into an `AirflowDatabaseError` with a code and a hint.
+ * Converts a database driver's error to an `AirflowDatabaseError` with a code and a hint.
  *
- * Invariant: of a driver's error only its code is passed on. Its text names users, its details quote whole rows, and
- * MySQL's errors carry the statement. For the same reason there is no `cause`.
+ * Invariant: only the driver's error code is passed on, and `cause` is never set. A driver's message may include user
+ * names, its details may quote whole rows, and MySQL errors include the statement.
  */
 import type { FindingCode } from '../../base/findings/index.ts'
 import { AirflowDatabaseError, type Failure } from './errors.ts'
 
-/** SQLSTATEs of PostgreSQL, names of MySQL's errors, and what the system and TLS say. */
+/** Maps PostgreSQL SQLSTATEs, MySQL error names, and system and TLS error codes to kinds of failure. */
 const FAILURES: ReadonlyMap<string, Failure> = new Map([
   ['ECONNREFUSED', 'refused'],
   ['ENOENT', 'refused'],
@@ -28,7 +28,7 @@ const FAILURES: ReadonlyMap<string, Failure> = new Map([
   ['ER_USER_IS_BLOCKED', 'locked'],
   ['ER_MUST_CHANGE_PASSWORD', 'expired'],
   ['ER_MUST_CHANGE_PASSWORD_LOGIN', 'expired'],
-  // MySQL 8.4 also answers so for some users that do not exist.
+  // MySQL 8.4 also returns this error for some users that do not exist.
   ['ER_PLUGIN_IS_NOT_LOADED', 'login'],
   ['ER_HOST_NOT_PRIVILEGED', 'origin'],
   ['ER_HOST_IS_BLOCKED', 'origin'],
@@ -76,21 +76,24 @@ const FAILURES: ReadonlyMap<string, Failure> = new Map([
   ['ER_DUP_ENTRY', 'changed'],
 ])
 
-/** The driver gives these errors of MariaDB the names that their numbers have in MySQL, where they are about bulk loads. */
+/**
+ * The correct names of two MariaDB errors. The driver mislabels them, because the same numbers are bulk load errors in
+ * MySQL.
+ */
 const MARIADB_CODES: ReadonlyMap<unknown, string> = new Map([
   [4150, 'ER_USER_IS_BLOCKED'],
   [4151, 'ER_ACCOUNT_HAS_BEEN_LOCKED'],
 ])
 
-/** What was tried. `label` is that of the target. */
+/** Describes the attempted database access, for error messages. `label` is the database's display name. */
 export interface Attempt {
   readonly label: string
   readonly access: 'read' | 'write'
-  /** `public`, or MySQL's database: for the statements of a hint. */
+  /** The schema, such as `public`, or the MySQL database. Used in the GRANT statements of a hint. */
   readonly schema: string | undefined
 }
 
-/** The error to throw for what a driver threw. An `AirflowDatabaseError` is returned as it is. */
+/** Converts a driver's error to an `AirflowDatabaseError`. An `AirflowDatabaseError` is returned unchanged. */
 export function failureOf(error: unknown, attempt: Attempt): AirflowDatabaseError {
   if (error instanceof AirflowDatabaseError) return error
   const code = codeOf(error)
@@ -108,7 +111,7 @@ export function failureOf(error: unknown, attempt: Attempt): AirflowDatabaseErro
   return failed(failure, attempt)
 }
 
-/** The error for a failure that another part of this folder has recognised itself. */
+/** Creates the error for a known kind of failure. */
 export function failed(failure: Failure, attempt: Attempt): AirflowDatabaseError {
   const { code, text, hint } = MESSAGES[failure](attempt)
   return Object.assign(new AirflowDatabaseError(code, `${attempt.label}: ${text}`, { hint }), { failure })
@@ -226,7 +229,10 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
 const READ_GRANTS = 'SELECT'
 const WRITE_GRANTS = 'SELECT, INSERT, UPDATE, DELETE'
 
-/** Rights on these two tables are enough. The other tables only tell the names of teams and the version of Airflow. */
+/**
+ * Returns a hint with the required grants. Access to `connection` and `variable` is enough, because the other tables
+ * only provide team names and the Airflow version.
+ */
 function grants({ access, schema, label }: Attempt): string {
   const privileges = access === 'read' ? READ_GRANTS : WRITE_GRANTS
   if (label.startsWith('SQLite'))
@@ -241,7 +247,10 @@ function grants({ access, schema, label }: Attempt): string {
   return `ask the database owner to run: GRANT USAGE ON SCHEMA "${place}" TO …; GRANT ${privileges} ON "${place}".connection, "${place}".variable TO …`
 }
 
-/** Rejects with 'import-database-timeout', after `onTimeout` has cut the connection. */
+/**
+ * Waits up to `ms` for `work`. On timeout, calls `onTimeout` to close the connection and rejects with
+ * 'import-database-timeout'.
+ */
 export async function inTime<T>(work: Promise<T>, ms: number, attempt: Attempt, onTimeout: () => void): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {

@@ -1,10 +1,10 @@
 /**
- * Makes the custom_metadata of an imported entry, to which Plenum's marks are added later: description and team of the
- * object (a variable's data has no place for them, and Airflow has no use for a team's name in Vault), and what others
- * had written there in another Vault.
+ * Builds the custom_metadata of an imported entry. Plenum's own marks are added later. The metadata contains the
+ * entry's description and team (a variable's data has no field for them, and Airflow does not read a team name from
+ * Vault), plus any custom metadata that the entry had in a source Vault.
  *
- * Vault takes 64 keys of up to 128 bytes, and values of 1 to 512 bytes of visible characters. Description and team are
- * cut to that; a key of others is kept whole or not at all.
+ * Vault allows 64 keys of up to 128 bytes, with values of 1 to 512 bytes of printable characters. The description and
+ * team are truncated to fit. Metadata from a source Vault is never truncated: a key that does not fit is dropped.
  */
 import { type CustomMetadata, OWN_KEYS } from '../../hub/index.ts'
 import type { FoundEntry, Note } from './found.ts'
@@ -20,10 +20,16 @@ export interface EntryMetadata {
   readonly notes: readonly Note[]
 }
 
-/** Vault's 64 keys, less those for Plenum's marks and one that is needed while older versions are written. */
+/**
+ * Vault's limit of 64 keys, minus the keys for Plenum's marks and one key that is needed while older versions are
+ * written.
+ */
 const MAX_KEYS = MAX_METADATA_KEYS - OWN_KEYS.length - 1
 
-/** Takes description and team of the first object that has them. A connection's description is in its data already. */
+/**
+ * Builds the metadata from the first description and the first team in `all`. A connection's description is omitted,
+ * because it is already in the connection's data.
+ */
 export function entryMetadata(
   all: readonly Pick<FoundEntry, 'kind' | 'description' | 'team' | 'customMetadata'>[],
 ): EntryMetadata {
@@ -35,7 +41,9 @@ export function entryMetadata(
   return { metadata: { ...others.metadata, ...own.metadata }, notes: [...own.notes, ...others.notes] }
 }
 
-/** `taken`: keys that are there already. */
+/**
+ * Merges the custom metadata from source Vaults, within Vault's limits. `taken` lists the keys that are already in use.
+ */
 function ofOthers(all: readonly CustomMetadata[], taken: readonly string[]): EntryMetadata {
   const given = new Map<string, string>()
   for (const [key, value] of all.flatMap((one) => Object.entries(one))) if (!given.has(key)) given.set(key, value)
@@ -86,7 +94,7 @@ function described(all: readonly Pick<FoundEntry, 'kind' | 'description' | 'team
   return { metadata, notes }
 }
 
-/** Shortens a text between characters, never inside of one. */
+/** Truncates a string to `MAX_BYTES` without splitting a character. */
 function cut(text: string): string {
   if (Buffer.byteLength(text) <= MAX_BYTES) return text
   let bytes = 0

@@ -1,11 +1,11 @@
 /**
- * Finds out what an environment variable is to Airflow: a connection (`AIRFLOW_CONN_X`), a variable (`AIRFLOW_VAR_X`),
- * a setting of Airflow itself (`AIRFLOW__SECTION__KEY`), or a name that Airflow does not know. Used for `.env` files,
- * compose files and chart values alike.
+ * Classifies an environment variable as a connection (`AIRFLOW_CONN_X`), a variable (`AIRFLOW_VAR_X`), an Airflow
+ * setting (`AIRFLOW__SECTION__KEY`), or a name that Airflow does not use. Shared by `.env` files, compose files and
+ * chart values.
  *
- * Ids come out in lower case. Airflow puts an id into capitals to find its variable, so the variable's name does not
- * show how the id is spelled; `spelling.ts` decides that later, from all sources. Settings are not imported. A finding
- * names those that hold a secret in clear.
+ * Ids are returned in lower case. Airflow upper-cases an id to find its environment variable, so the name does not show
+ * the id's real case. `spelling.ts` determines the case later, from all sources. Settings are not imported, but a
+ * setting that contains a plaintext secret is reported as a finding.
  */
 import { type JsonObject, storedVariable } from '../../airflow/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -41,7 +41,7 @@ export function environmentObject(
   }
 }
 
-/** A connection or variable whose id is written out, so that its case is known. */
+/** Parses a connection or variable whose id is given explicitly, so that the id's case is known. */
 export function namedObject(
   { kind, id, team }: Pick<Address, 'kind' | 'id' | 'team'>,
   value: Sensitive<string>,
@@ -68,8 +68,9 @@ interface Address {
 }
 
 /**
- * The name of a team's object is `AIRFLOW_CONN__TEAM___ID`. The team's name may hold several `_` itself. With teams
- * Airflow finds no id that holds `___`, so the id begins after the last `___`.
+ * Matches the environment variable of a connection or variable. A team's entry has the form `AIRFLOW_CONN__TEAM___ID`.
+ * The team name may contain underscores, but in multi-team mode Airflow does not support ids that contain `___`, so the
+ * id starts after the last `___`.
  */
 const AIRFLOW_NAME = /^AIRFLOW_(?<what>CONN|VAR)_(?:_(?<team>[A-Za-z0-9_-]{3,50})___(?=.))?(?<id>.*)$/s
 

@@ -1,7 +1,7 @@
 /**
- * Findings about Airflow's own configuration in the environment: `AIRFLOW__SECTION__KEY`, and the Fernet key under
- * other names. It is not imported, because Airflow needs it before it can ask Vault. A secret in it should come from a
- * command (`…_CMD`), which Airflow allows only for the options that it marks as sensitive.
+ * Creates findings about Airflow settings in the environment: `AIRFLOW__SECTION__KEY`, and the Fernet key under other
+ * names. Settings are not imported, because Airflow needs them before it can connect to Vault. A secret setting should
+ * come from a command (`…_CMD`), which Airflow supports only for the options that it marks as sensitive.
  */
 import { indirectOption, SENSITIVE_OPTIONS } from '../../airflow/index.ts'
 import { classifyName, findStandIn } from '../../airflow/detect/index.ts'
@@ -9,14 +9,17 @@ import type { Sensitive } from '../../base/sensitive/index.ts'
 import type { Finding, Origin } from './found.ts'
 
 /**
- * Options whose value is always a secret. Other options that Airflow marks as sensitive may be harmless: a DSN without
- * a password, empty kwargs.
+ * Matches options whose value is always a secret. Other options that Airflow marks as sensitive may be harmless, such
+ * as a DSN without a password or empty kwargs.
  */
 const ALWAYS = /(?:secret_key|jwt_secret|fernet_key|_password|basic_auth)$/
 
 const SETTING = /^AIRFLOW__(?<section>.+?)__(?<key>.+)$/s
 
-/** Undefined where there is nothing to say: the setting holds no secret, or only tells where one is. */
+/**
+ * Returns a warning about an Airflow setting. Returns undefined if the setting contains no secret or only points to
+ * one.
+ */
 export function settingFinding(name: string, value: Sensitive<string>, { where }: Origin): Finding | undefined {
   const groups = SETTING.exec(name)?.groups
   const option = `${groups?.['section']}.${groups?.['key']}`.toLowerCase()
@@ -36,8 +39,8 @@ export function settingFinding(name: string, value: Sensitive<string>, { where }
 }
 
 /**
- * The finding for an option that Airflow takes from its secrets backend. With the settings that Plenum writes, Airflow
- * looks there only for what plenum.yaml names.
+ * Returns the finding for an option that Airflow reads from its secrets backend. With the settings that Plenum
+ * generates, Airflow only looks up the options that plenum.yaml lists.
  */
 function backendFinding(name: string, where: string, option: string): Finding {
   return {
@@ -50,13 +53,16 @@ function backendFinding(name: string, where: string, option: string): Finding {
   }
 }
 
-/** The finding for a variable such as `FERNET_KEY`, from which many images and compose files fill Airflow's setting. */
+/**
+ * Returns the finding for a variable such as `FERNET_KEY`, which many images and compose files copy into Airflow's
+ * Fernet key setting.
+ */
 export function fernetKeyFinding(name: string, value: Sensitive<string>, { where }: Origin): Finding | undefined {
   const isKey = /fernet/i.test(name) && value.reveal().split(',').every(isFernetKey)
   return isKey ? neededFinding(name, where, 'is the Fernet key of the Airflow metadata database') : undefined
 }
 
-/** 32 bytes in URL-safe base64. */
+/** Checks whether a string is a Fernet key: 32 bytes in URL-safe base64. */
 function isFernetKey(text: string): boolean {
   return /^[\w-]{43}=?$/.test(text.trim())
 }
@@ -75,6 +81,6 @@ export function neededFinding(name: string, where: string, what: string): Findin
 function holdsSecret(option: string, value: Sensitive<string>): boolean {
   if (findStandIn(value.reveal()) !== undefined) return false
   if (ALWAYS.test(option)) return true
-  // An option that Airflow marks as sensitive is judged by its value alone, any other also by its name.
+  // For an option that Airflow marks as sensitive, check only the value. For any other option, check the name too.
   return classifyName(SENSITIVE_OPTIONS.has(option) ? 'value' : option, value).kind === 'secret'
 }

@@ -1,16 +1,16 @@
 /**
- * Parses JSON into the tree of `located-tree.ts`: every entry knows its lines, and numbers stay as they are written,
- * because JavaScript cannot keep all of them.
+ * Parses JSON into a `located-tree.ts` tree. Every item records its line numbers, and numbers are kept as written,
+ * because JavaScript cannot represent all of them exactly.
  *
- * Accepts what Python's `json` writes and reads: `NaN` and `Infinity` as well. The last of several equal keys wins,
- * with a finding. Findings name places and never quote the text.
+ * Accepts everything that Python's `json` module reads and writes, including `NaN` and `Infinity`. A duplicate key is
+ * reported as a finding, and its last value wins. Findings give locations and never quote the text.
  */
 import { DEEPEST } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
 import type { LocatedOptions, Span, YamlItem, YamlNode, YamlScalar } from './located-tree.ts'
 import { parseJsonText } from '../../airflow/index.ts'
 
-/** Undefined when the text is not JSON; a finding says where it goes wrong. */
+/** Parses JSON. If the text is invalid, adds a finding with the location of the error and returns undefined. */
 export function readLocatedJson({ shown, text, findings }: LocatedOptions): YamlNode | undefined {
   const reader = new JsonReader(text)
   try {
@@ -40,7 +40,7 @@ function at(shown: string, line: number, column: number, code: JsonCode): Omit<F
   return { severity: 'error', code, where: `${shown}:${line}:${column}`, id: undefined }
 }
 
-/** Ends the recursion. It is caught in this file. */
+/** Thrown to abort the recursive parser on a syntax error. Never leaves this file. */
 class JsonProblem extends Error {
   readonly line: number
   readonly column: number
@@ -55,7 +55,7 @@ class JsonProblem extends Error {
 const SPACE = /[ \t\n\r]*/y
 const PLAIN = /-?(?:\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|Infinity)|true|false|null|NaN/y
 
-/** What people add to JSON from other formats, by how it begins. */
+/** Syntax from other formats that often ends up in JSON files: how it starts, and the message to show. */
 const FOREIGN = [
   ['//', 'comments are not allowed in JSON'],
   ['/*', 'comments are not allowed in JSON'],
@@ -74,8 +74,8 @@ class JsonReader {
   /** The offset at which `#line` begins. */
   #lineStart = 0
   /**
-   * Where the next line break is. It is kept, because a text of one line would otherwise be searched to its end for
-   * every value.
+   * The offset of the next line break. It is cached so that a single-line document is not scanned to its end for every
+   * value.
    */
   #nextBreak: number
 
@@ -132,7 +132,7 @@ class JsonReader {
     return { kind: 'list', items, tag: undefined }
   }
 
-  /** Moves to the beginning of each member in turn, and yields its position. */
+  /** Advances to the start of each member of an object or array, and yields its position. */
   *#members(end: '}' | ']'): Generator<Point> {
     this.#offset += 1
     this.#space()
@@ -152,7 +152,10 @@ class JsonReader {
     this.#offset += 1
   }
 
-  /** Searches for the closing quote instead of matching the text, because a value may be megabytes long. */
+  /**
+   * Parses a string. Searches for the closing quote instead of using a regular expression, because a value may be
+   * megabytes long.
+   */
   #string(): string {
     const start = this.#offset
     for (let end = this.#text.indexOf('"', start + 1); end !== -1; end = this.#text.indexOf('"', end + 1)) {
@@ -183,7 +186,9 @@ class JsonReader {
     return match
   }
 
-  /** The current line and column. Counts on from the last call, because offsets only grow. */
+  /**
+   * Returns the current line and column. Continues counting from the previous call, because the offset only increases.
+   */
   #point(): Point {
     while (this.#nextBreak < this.#offset) {
       this.#line += 1

@@ -1,10 +1,11 @@
 /**
- * Parses YAML into the tree of `located-tree.ts`: every entry knows its lines, aliases and merges (`<<`) are resolved,
- * and scalars stay as they are written, because what `no` or `012` means depends on the program that reads the file.
+ * Parses YAML into a `located-tree.ts` tree. Every item records its line numbers, and aliases and merges (`<<`) are
+ * resolved. Scalars are kept as written, because the meaning of `no` or `012` depends on the program that reads the
+ * file.
  *
- * Invariants: the work is bounded for every text: depth is checked before the parser recurses, and size counts every
- * alias in full. A document that is not well formed gives only a finding. Findings name places and never quote the
- * text. What an alias or a merge brings in has the lines of its original.
+ * Invariants: the work is bounded for any input, because the depth is checked before the parser recurses and every
+ * alias counts towards the size limit in full. A malformed document produces only a finding. Findings give locations
+ * and never quote the text. Items that come from an alias or a merge have the line numbers of the original.
  */
 import {
   Composer,
@@ -28,16 +29,17 @@ import { encodingErrorOf } from './encoding-errors.ts'
 
 export interface LocatedYamlOptions extends LocatedOptions {
   /**
-   * Whether a key may stand without a colon. Compose files have such keys for variables that are passed on from the
-   * environment. Elsewhere they are findings and not in the tree: mostly they are the rest of a value that has a comma.
+   * Whether to allow keys without a colon. Compose files use them for variables that are passed through from the
+   * environment. If false, such keys are omitted and reported, because they are usually the rest of a value that
+   * contains a comma.
    */
   readonly hasNamesAlone?: boolean
 }
 
-/** The most values that aliases may add. All others are bounded by the size of the file. */
+/** The maximum number of values that aliases may add. The number of other values is bounded by the file size. */
 const MAX_ADDED = 100_000
 
-/** Returns the documents of the text. One that cannot be read is missing, and a finding says why. */
+/** Returns the YAML documents in the text. A document that cannot be parsed is omitted and reported as a finding. */
 export function readLocatedYaml({
   shown,
   text,
@@ -87,7 +89,7 @@ export function readLocatedYaml({
   })
 }
 
-/** An export of 100,000 connections has fewer. */
+/** The maximum number of lines in a YAML file. Even an export of 100,000 connections has fewer. */
 const MAX_LINES = 1_000_000
 
 function tooLong(shown: string, text: string): Finding | undefined {
@@ -100,12 +102,12 @@ function tooLong(shown: string, text: string): Finding | undefined {
 }
 
 function compose(tokens: readonly CST.Token[]): Document.Parsed[] {
-  // `failsafe`: every scalar is text.
+  // The `failsafe` schema parses every scalar as a string.
   const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, prettyErrors: false, keepSourceTokens: true })
   return [...composer.compose(tokens)]
 }
 
-/** The first entries of a long mapping, or the first items of a long list, whose tokens are gone already. */
+/** The leading items of a long mapping or list. They are already converted to nodes, and their tokens are discarded. */
 interface Beginning {
   readonly entries: Map<string, YamlItem>
   readonly items: YamlItem[]
@@ -115,19 +117,20 @@ interface Beginning {
 type Beginnings = Map<CST.Token | undefined, Beginning>
 type Block = CST.BlockMap | CST.BlockSequence
 
-/** How many items of a mapping or list are turned into nodes at once. */
+/** The number of mapping or list items that are converted to nodes at a time. */
 const BATCH = 100
 
 /**
- * The library's tokens need over a hundred times the memory of their text. So long mappings and lists are turned into
- * nodes batch by batch while the parser is still in them, and only the tokens of their last items are returned.
+ * Tokenizes the text. The library's tokens need over 100 times as much memory as the text, so long mappings and lists
+ * are converted to nodes in batches during parsing. Only the tokens of their last items are returned.
  */
 function parse(text: string, lines: LineCounter): { readonly tokens: CST.Token[]; readonly beginnings: Beginnings } {
   const parser = new Parser(lines.addNewLine)
   const tokens: CST.Token[] = []
   const beginnings: Beginnings = new Map()
   const keptWhole = new Set<Block>()
-  // A directive changes what tags mean, and a batch would not know it.
+  // Do not batch if the text has a directive, because a directive changes what tags mean and a batch is parsed without
+  // it.
   const hasDirective = /^%(?:TAG|YAML)/m.test(text)
   lines.addNewLine(0)
   for (const lexeme of new Lexer().lex(text)) {
@@ -143,7 +146,10 @@ function parse(text: string, lines: LineCounter): { readonly tokens: CST.Token[]
   return { tokens: [...tokens, ...parser.end()], beginnings }
 }
 
-/** False where the batch has a fault, an anchor, an alias or a merge: these are read with the whole document. */
+/**
+ * Converts the first `BATCH` items of a block to nodes. Returns false if they contain an error, an anchor, an alias or
+ * a merge, which must be parsed with the whole document.
+ */
 function takeBatch(block: Block, depth: number, lines: LineCounter, beginnings: Beginnings): boolean {
   const value = { ...block }
   value.items = block.items.slice(0, BATCH)
@@ -172,7 +178,10 @@ const NO_COLON = 'key ignored, because no colon follows it'
 const QUOTE = 'quote any value inside { } that contains a comma'
 const FLATTEN = 'simplify the YAML; the whole document was skipped'
 
-/** What is wrong, by the parser's code. The parser's own messages quote the text. */
+/**
+ * The message for each of the parser's error codes. The parser's own messages are not used, because they quote the
+ * text.
+ */
 const PROBLEMS: Readonly<Record<string, string>> = {
   BAD_ALIAS: 'this YAML alias has no anchor or is not allowed here',
   BAD_INDENT: 'wrong indentation',
@@ -183,7 +192,7 @@ const PROBLEMS: Readonly<Record<string, string>> = {
   UNEXPECTED_TOKEN: 'unexpected YAML token; check whether the value needs quotes',
 }
 
-/** Ends the recursion. It is caught in this file. */
+/** Thrown to abort the recursive tree builder. Never leaves this file. */
 class YamlProblem extends Error {
   readonly code: 'import-yaml' | 'import-yaml-size'
   readonly offset: number
@@ -197,7 +206,10 @@ class YamlProblem extends Error {
   }
 }
 
-/** The offset at which tokens are nested too deep. Found without recursion, before the composer, which recurses. */
+/**
+ * Returns the offset at which the tokens are nested too deeply, if any. It is iterative, so it can safely run before
+ * the recursive composer.
+ */
 function tooDeep(tokens: readonly CST.Token[], from = 0): number | undefined {
   let level: CST.Token[] = tokens.flatMap((token) => (token.type === 'document' && token.value ? [token.value] : []))
   for (let depth = from; level.length > 0; depth += 1) {
@@ -211,7 +223,7 @@ function tooDeep(tokens: readonly CST.Token[], from = 0): number | undefined {
   return undefined
 }
 
-/** A node, and how many nodes it has with every alias written out. */
+/** A node, and its total node count with all aliases expanded. */
 interface Sized {
   readonly node: YamlNode
   readonly size: number
@@ -237,7 +249,10 @@ class Tree {
     return this.#read(contents).node
   }
 
-  /** Reads a part of a document. Undefined where it has a finding, or its meaning depends on the other parts. */
+  /**
+   * Reads part of a document on its own. Returns undefined if the part has a problem or depends on the rest of the
+   * document.
+   */
   alone({ contents }: Document.Parsed): Sized | undefined {
     try {
       const read = this.#read(contents)
@@ -324,7 +339,7 @@ class Tree {
       if (first !== undefined) this.duplicates.push({ offset, first: first.span.line })
       entries.set(name, { node: read.node, span: this.#span(offset, endOf(value) ?? endOf(key) ?? offset) })
     }
-    // The mapping's own keys win, then those of the mapping that is merged first.
+    // Precedence: the mapping's own keys win, then the merged mappings in order.
     for (const { entries: more } of merged) {
       for (const [name, item] of more) if (!entries.has(name)) entries.set(name, item)
     }
@@ -350,13 +365,13 @@ class Tree {
 
   #span(start: number, end: number): Span {
     const { line, col } = this.#lines.linePos(start)
-    // The end is behind the last character, which may be the line break.
+    // `end` is exclusive, and the last character may be a line break, so use the line of `end - 1`.
     const last = this.#lines.linePos(Math.max(start, end - 1)).line
     return { line, column: col, lastLine: last }
   }
 }
 
-/** Where each item of a block list begins; a flow list has no dashes. */
+/** Returns the offset of each item's dash in a block list. Returns an empty array for a flow list. */
 function dashesOf({ srcToken: token }: YAMLSeq): readonly (number | undefined)[] {
   if (token?.type !== 'block-seq') return []
   return token.items.map(({ start }) => start.find(({ type }) => type === 'seq-item-ind')?.offset)
@@ -365,7 +380,8 @@ function dashesOf({ srcToken: token }: YAMLSeq): readonly (number | undefined)[]
 const NOTHING: YamlNode = { kind: 'scalar', text: '', isPlain: true, tag: undefined }
 
 /**
- * Whether the key `<<` means a merge. In quotes it is a plain name, unless it has the tag that go-yaml and yq write.
+ * Checks whether a `<<` key is a merge key. A quoted `<<` is an ordinary key, unless it has the merge tag that go-yaml
+ * and yq write.
  */
 function isMergeKey(key: unknown): boolean {
   if (!isScalar(key)) return false
@@ -389,8 +405,8 @@ const BASED = /^0(?:o[0-7]+|x[\da-fA-F]+)$/
 const FLOAT = /^(?<sign>[-+]?)(?<body>(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?)$/
 
 /**
- * What a plain scalar means by the core schema of YAML 1.2, as JSON text that keeps every digit; undefined where it is
- * text. Infinities and NaN are written as Python's `json` writes them.
+ * Resolves an unquoted scalar with the YAML 1.2 core schema, and returns it as JSON with every digit preserved. Returns
+ * undefined for a string. Infinity and NaN are written as Python's `json` module writes them.
  */
 export function yamlPlain(text: string): string | undefined {
   if (/^(?:~|null|Null|NULL|)$/.test(text)) return 'null'
@@ -408,7 +424,7 @@ function minus(sign: string | undefined): string {
   return sign === '-' ? '-' : ''
 }
 
-/** JSON wants a digit on both sides of the point, and no zeros before. */
+/** Rewrites a float for JSON, which requires a digit on both sides of the decimal point and forbids leading zeros. */
 function jsonFloat(body: string): string {
   const [whole, rest] = splitAt(body, body.search(/[.eE]/))
   const digits = whole.replace(/^0+(?=\d)/, '')

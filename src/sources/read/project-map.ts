@@ -1,14 +1,15 @@
 /**
- * Reads the map file of `--project-map`, which says which id or pattern goes to which project.
+ * Parses the `--project-map` file, which assigns ids and patterns to projects.
  *
  *   YAML, JSON   trading_*: trading        a table   trading_*,trading
  *                variable:x: research                variable:x,research
  *
- * The ending of the file's name decides between the two forms, or else its content. An id that stands twice is an
- * error, because nobody can tell which line is meant. Only plain names are accepted: aliases and merges are refused,
- * and so are null, true and numbers in the place of a project, which scripts write when they have no name.
+ * The format is detected from the file extension, or else from the content. A duplicate id is an error, because it is
+ * ambiguous. Only plain names are accepted. Aliases and merges are rejected, and so are null, true and numbers as
+ * project names, which scripts tend to write when a name is missing.
  *
- * Invariant: an error names the line and never quotes it. Somebody may have named the wrong file, such as `.env`.
+ * Invariant: an error gives the line number but never quotes the line, because the user may have passed the wrong file,
+ * such as `.env`.
  */
 import { basename } from 'node:path'
 import { isMap, isScalar, type Pair } from 'yaml'
@@ -23,7 +24,7 @@ import { parseText } from '../../hub/document.ts'
 
 type Line = MapRow & ProjectRule
 
-/** @throws {ImportError} 'import-project-map', with the line. */
+/** Parses a project map file into rules. @throws {ImportError} 'import-project-map', with the line number. */
 export function parseProjectMap(file: TextFile): readonly ProjectRule[] {
   const { text, badLines } = decodeText(file)
   const [bad] = badLines
@@ -73,7 +74,7 @@ function yamlLines(file: TextFile, text: string): Line[] {
   })
 }
 
-/** A scalar as it is written: `007` stays `007`. */
+/** Returns a scalar's text as written, so that `007` stays `007`. */
 function plainText(node: unknown): string | undefined {
   if (!isScalar(node)) return undefined
   if (typeof node.value === 'string') return node.value

@@ -1,9 +1,10 @@
 /**
- * Collects the variables of services, images and dev containers, and turns them into objects. What several of them take
- * from one place (an env file, a YAML anchor) becomes one object.
+ * Collects the environment variables of services, images and dev containers, and turns them into entries. A definition
+ * that several of them share (through an env file or a YAML anchor) becomes a single entry.
  *
- * Invariants: each place and value gives one object, however many use it. Where a name has several values all are kept,
- * and a finding says who has which. A value that is not known in full is not imported.
+ * Invariants: each combination of location and value produces one entry, however many services use it. If a name has
+ * several values, all are returned and a finding lists which service has which. A value that is only partly known is
+ * not imported.
  */
 import { environmentObject } from '../environment-object.ts'
 import type { Finding, FoundEntry, Note, Origin } from '../found.ts'
@@ -18,7 +19,7 @@ interface Values {
   readonly kind: FoundEntry['kind']
   readonly id: string
   readonly where: string
-  /** Who uses each value, by the value's text. It is kept in memory only. */
+  /** Maps each plaintext value to the services, builds and hooks that use it. Never leaves memory. */
   readonly users: Map<string, Set<string>>
 }
 
@@ -30,8 +31,8 @@ export class Collected {
   readonly #values = new Map<string, Values>()
 
   /**
-   * `user` says in whose environment the setting is, for people: a service, a build, a hook. `traceOf` is for a name
-   * without a value.
+   * Adds a setting as an entry or a finding. `user` is the display name of the service, build or hook that has the
+   * setting. `traceOf` supplies the origin of the value when the setting is only a name.
    */
   add(user: string, setting: Setting, traceOf: TraceOf = () => NO_TRACE): void {
     const { name, written, spot } = setting
@@ -74,7 +75,7 @@ export class Collected {
     if (this.#isNew(`${origin.where}\n${JSON.stringify(origin.place)}\n${kind}:${id}\n${value}`)) this.found.push(found)
   }
 
-  /** Adds a finding. One that several services have is added once. */
+  /** Adds a finding, unless an identical one was already added for another service. */
   report(finding: Finding): void {
     if (this.#isNew(JSON.stringify(finding))) this.findings.push(finding)
   }
@@ -101,10 +102,13 @@ export class Collected {
   }
 }
 
-/** The hint for a variable with different values in several services. It cannot be renamed: their images read it. */
+/**
+ * The hint for a variable that has different values in different services. It does not suggest renaming the variable,
+ * because the services' images read it by name.
+ */
 const KEPT_APART = 'each service keeps using its own value; to read one of the values from Vault, give it a unique name'
 
-/** Why the setting is not imported; undefined when it is. */
+/** Returns the problem that prevents the setting from being imported, or undefined if there is none. */
 function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | undefined {
   if (written.kind === 'refused') {
     const { code, text, hint } = written
@@ -112,7 +116,8 @@ function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | und
   }
   const code = 'import-compose-variable'
   if (written.kind === 'bare') {
-    // A name that is set nowhere may be a piece of a value: `{ PASSWORD: first,rest }` has one behind the comma.
+    // The finding omits the name, because an unset name may be part of a secret: YAML parses `rest` in `{ PASSWORD:
+    // first,rest }` as a name without a value.
     const text = 'a variable is listed without a value and is not set in the environment'
     return written.value === undefined ? { severity: 'warning', code, id: undefined, text, hint: SET_IT } : undefined
   }

@@ -1,6 +1,6 @@
 /**
- * Warns of services that add connections or variables to Airflow by their command. The command is neither executed nor
- * read: a finding names its line, so that these objects are not overlooked. Pure.
+ * Warns about services whose command adds connections or variables to Airflow. The command is not executed or parsed.
+ * The warning points to its line so that the user does not overlook those entries. Pure.
  */
 import type { Finding } from '../found.ts'
 import type { YamlNode } from '../located-tree.ts'

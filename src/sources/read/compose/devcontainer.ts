@@ -2,8 +2,8 @@
  * Reads the variables that a devcontainer.json sets in `containerEnv`, `remoteEnv` and `build.args`. The file is JSON
  * with comments and trailing commas.
  *
- * `${localEnv:NAME}` and `${localEnv:NAME:default}` get their value from the environment of the call. Only the editor
- * knows every other `${…}`, so a value with one is a finding.
+ * `${localEnv:NAME}` and `${localEnv:NAME:default}` are resolved from the process environment. Only the editor can
+ * resolve any other `${…}`, so a value that contains one is reported as a finding.
  */
 import type { EnvSource } from '../../../hub/index.ts'
 import type { Finding } from '../found.ts'
@@ -86,13 +86,13 @@ function expanded(written: string, env: EnvSource): Expanded {
       const value = env.get(name)
       if (value === undefined && fallback === undefined) isMissing = true
       if (value !== undefined) used.push(name)
-      // An unset name that is not in capitals may be a piece of the value.
+      // Do not record an unset name that is not upper case, because it may be part of the secret.
       const isName = value !== undefined || /^[A-Z_][A-Z\d_]*$/.test(name)
       traces.push({ fromShell: isName ? [name] : [], hasEmpty: (value ?? fallback) === '' })
       return value ?? fallback ?? ''
     },
   )
-  // The text between the braces is not shown, because it may be a piece of the value.
+  // The message omits the text between the braces, because it may be part of the secret.
   if (isForeign) return { kind: 'refused', text: 'only the editor can resolve a ${…} in the value' }
   if (isMissing) return { kind: 'refused', text: 'the value refers to an environment variable that is not set' }
   return { kind: 'text', text, used, trace: mergeTraces(traces) }

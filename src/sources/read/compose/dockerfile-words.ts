@@ -1,21 +1,21 @@
 /**
- * Reads the words of `ENV` and `ARG` as BuildKit does: removes quotes and escapes, and fills in `$NAME` and
+ * Parses the arguments of `ENV` and `ARG` as BuildKit does: removes quotes and escapes, and expands `$NAME` and
  * `${NAME:-default}`. Pure.
  */
 
 export type DockerWord =
   | { readonly kind: 'text'; readonly text: string }
-  /** The word has variables that only a build knows. */
+  /** The word refers to variables that are only known at build time. */
   | { readonly kind: 'unknown'; readonly names: readonly string[] }
   | { readonly kind: 'malformed'; readonly text: string }
 
 /**
- * The variables by name. Undefined: it is declared, and only a build knows its value. No entry: it comes from the base
- * image, or is set nowhere.
+ * The variables in scope, by name. An undefined value means that the variable is declared but only known at build time.
+ * A variable that is not in the map comes from the base image or is unset.
  */
 type Variables = ReadonlyMap<string, string | undefined>
 
-/** Splits a text at blanks outside of quotes. Quotes and escapes stay. */
+/** Splits a string at whitespace outside quotes. Quotes and escapes are preserved. */
 export function dockerWords(text: string, escape: string): string[] {
   const words: string[] = []
   let word = ''
@@ -50,12 +50,12 @@ export function dockerWord(word: string, escape: string, variables: Variables): 
   }
 }
 
-/** Ends the recursion. It is caught in this file. */
+/** Thrown to abort the recursive expansion of a malformed word. Never leaves this file. */
 class WordProblem extends Error {}
 
 const DEEPEST = 50
 const NAME = /[\p{L}_][\p{L}\p{Nd}_]*/uy
-/** Variables that only a shell has. BuildKit puts nothing in their place. */
+/** Special shell parameters such as `$1` and `$?`. BuildKit expands them to an empty string. */
 const SPECIAL = /\p{Nd}+|[@*#?$!-]/uy
 
 class Expander {
@@ -72,7 +72,9 @@ class Expander {
     this.#variables = variables
   }
 
-  /** Reads up to the character `end`, and past it; '' stands for the end of the word. */
+  /**
+   * Expands the word up to the character `end`, and consumes that character. Pass '' to expand the rest of the word.
+   */
   expand(end: string): string {
     let text = ''
     for (;;) {
@@ -148,7 +150,8 @@ class Expander {
     const operand = this.expand('}')
     this.#depth -= 1
     const value = this.#variables.get(name)
-    // Only a build knows whether the argument is given, and whether the base image sets the variable.
+    // The result depends on whether the argument is passed or the base image sets the variable, which is only known at
+    // build time.
     if (value === undefined && (this.#variables.has(name) || operator.endsWith('+') || operand === '')) {
       this.unknown.push(name)
       return ''

@@ -1,8 +1,8 @@
 /**
- * Parses a compose file into its YAML documents, each a mapping.
+ * Parses a compose file into its YAML documents, each of which must be a mapping.
  *
- * Invariant: nothing is read of a file that is not text or not YAML, and a finding says so. Docker compose refuses it
- * too.
+ * Invariant: a file that is not valid UTF-8 or YAML is skipped entirely and reported as a finding. Docker compose
+ * rejects such a file too.
  */
 import type { Finding } from '../found.ts'
 import type { YamlMap, YamlNode } from '../located-tree.ts'
@@ -42,7 +42,7 @@ export function documentsOf(file: TextFile, findings: Finding[]): readonly YamlM
   })
 }
 
-/** The finding for a file that is not text, and is therefore not read at all. */
+/** Returns the finding for a file that is skipped because it is not valid UTF-8. */
 export function notText({ shown }: TextFile, line: number): Finding {
   const text = 'this line is not valid UTF-8, so the whole file was skipped'
   const where = `${shown}:${line}`

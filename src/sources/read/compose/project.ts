@@ -1,9 +1,9 @@
 /**
- * Merges compose files into one project, as docker compose does. Each document gets what it includes, its services get
- * what they extend, and the result is laid over that of the files before.
+ * Merges compose files into one project, as docker compose does. For each document, `include` and `extends` are
+ * resolved first, and the result is then merged over the earlier files.
  *
- * Invariants: the work ends (a file that includes itself, a service that extends itself, and more than `MAX_FILES` are
- * findings), and a problem in one file never keeps the others from being read.
+ * Invariants: reading always terminates, because an include cycle, an extends cycle and more than `MAX_FILES` files are
+ * reported as findings. A problem in one file never prevents the other files from being read.
  */
 import { dirname, isAbsolute, join } from 'node:path'
 import type { Finding } from '../found.ts'
@@ -17,10 +17,10 @@ import { type Scope, shapeFinding, textIn, withEnvFiles } from './scope.ts'
 import { extendService, layService, NO_SERVICE, seenFrom, type Service } from './service.ts'
 import { type Spot, whereIs } from './setting.ts'
 
-/** The services by name; jobs as `jobs.<name>`. */
+/** A merged compose project. Services are keyed by name, and jobs by `jobs.<name>`. */
 export interface Project {
   readonly services: ReadonlyMap<string, Service>
-  /** By `secrets.<name>` and `configs.<name>`. */
+  /** The secrets and configs, keyed by `secrets.<name>` and `configs.<name>`. */
   readonly resources: ReadonlyMap<string, Resource>
 }
 
@@ -30,7 +30,7 @@ export function readProject(files: readonly TextFile[], scope: Scope): Project {
   return new ProjectReader().read(files, scope, [])
 }
 
-/** The most files that are read. More are a mistake, or meant to keep the machine busy. */
+/** The maximum number of files to read. A project with more is either a mistake or a denial-of-service attempt. */
 const MAX_FILES = 500
 const MAX_CHAIN_LENGTH = 100
 
@@ -41,7 +41,9 @@ interface Services {
 
 class ProjectReader {
   #files = 0
-  /** The services of files that others extend. Each file is read once for all services that see the same variables. */
+  /**
+   * Caches the services of files that `extends` refers to, so that each file is read once for each set of variables.
+   */
   readonly #extendable = new Map<Lookup, Map<string, Services>>()
 
   read(files: readonly TextFile[], scope: Scope, including: readonly string[]): Project {
@@ -65,7 +67,7 @@ class ProjectReader {
   #document(reader: ServiceContext, root: YamlMap, including: readonly string[]): Project {
     const own: Project = { services: servicesOf(reader, root), resources: readResources(reader, root) }
     const includes = this.#includes(reader, root.entries.get('include'), including)
-    // What is included first wins over what is included later, and the file itself over both.
+    // Precedence: the file itself wins over its includes, and an earlier include wins over a later one.
     const whole = includes.reduce((top, included) => layProject(included, top, extendService), own)
     return { ...whole, services: this.#extended(reader, whole.services) }
   }

@@ -1,8 +1,8 @@
 /**
- * Reads the top-level `secrets` and `configs` of a compose file. Their value is in an environment variable, in the file
- * itself, in another file, or somewhere outside of compose.
+ * Reads the top-level `secrets` and `configs` of a compose file. A value may come from an environment variable, inline
+ * content, another file, or an external store.
  *
- * Invariant: each of them is an object or a finding, except the credentials that Plenum itself created.
+ * Invariant: every secret and config becomes an entry or a finding, except for credentials that Plenum created.
  */
 import { storedVariable } from '../../../airflow/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -75,13 +75,15 @@ export function layResource(below: Resource | undefined, top: Resource): Resourc
 export type ResourceObject =
   | { readonly kind: 'found'; readonly found: FoundEntry }
   | { readonly kind: 'finding'; readonly finding: Finding }
-  /** Credentials that Plenum itself left there for Airflow. They open Vault, so they cannot be kept in it. */
+  /**
+   * Credentials that Plenum wrote for Airflow. They are needed to log in to Vault, so they cannot be stored in Vault.
+   */
   | { readonly kind: 'own' }
 
-/** The folder beside plenum.yaml that `plenum up` writes to. */
+/** Matches the `.plenum` folder next to plenum.yaml, which `plenum up` writes to. */
 const OWN_FOLDER = /(?:^|[\\/])\.plenum[\\/]/
 
-/** `files`: where the secret's own file is read. */
+/** Turns a secret or config into an entry or a finding. `files` is used to read a secret's `file`. */
 export function resourceObject(resource: Resource, files: Scope['files']): ResourceObject {
   const { kind, name, fields, lookUp, traceOf } = resource
   const refused = [...fields.values()].find(({ written }) => written.kind === 'refused')
@@ -116,7 +118,7 @@ function substituted(resource: Resource, value: Sensitive<string>, trace: Trace)
   return { kind: 'found', found: withTrace(object(resource, value, []).found, trace) }
 }
 
-/** A field as text. It must not be shown, as it may hold the value of a variable. */
+/** Returns a field's value. Never show it in a message, because it may contain an interpolated secret. */
 function textOf({ fields }: Resource, key: (typeof FIELDS)[number]): string | undefined {
   const written = fields.get(key)?.written
   return written?.kind === 'text' ? written.value.reveal() : undefined
@@ -174,7 +176,8 @@ function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBL
 }
 
 /**
- * Makes the object. It has no place that `--finish` could edit: an entry of `secrets` is invalid without its source.
+ * Creates the entry. It has no line range for `--finish` to edit, because removing the source would make the item in
+ * `secrets` invalid.
  */
 function object(
   { kind, name, spot }: Resource,
@@ -185,6 +188,6 @@ function object(
   const origin = { source: 'compose', where: whereIs(spot), place: { kind: 'file', file } } as const
   const data = storedVariable(value)
   const found = { id: name, data, description: undefined, team: undefined, origin, notes }
-  // A config need not be a secret: its name and value decide that later.
+  // A config is not necessarily a secret, so it is classified later by its name and value.
   return { kind: 'found', found: kind === 'secret' ? { kind: 'secret', ...found } : { kind: 'name', ...found } }
 }

@@ -1,9 +1,9 @@
 /**
- * The scope in which a compose file is read: the folder that its paths begin at, the variables that are filled in, and
+ * The scope in which a compose file is read: the base folder for relative paths, the variables for interpolation, and
  * the list that collects findings.
  *
- * Invariant: the environment of the call wins over `.env` files, and the `.env` of the project wins over that of an
- * included file, as in docker compose.
+ * Invariant: as in docker compose, the process environment wins over `.env` files, and the project's `.env` wins over
+ * the `.env` of an included file.
  */
 import { findStandIn } from '../../../airflow/detect/index.ts'
 import type { EnvSource } from '../../../hub/index.ts'
@@ -22,11 +22,11 @@ export interface Scope {
   readonly folder: string
   readonly lookUp: Lookup
   /**
-   * Looks up variables of the project, without those that an included project has for itself. Compose uses it for names
-   * without a value in a mapping.
+   * Looks up a variable of the top-level project, ignoring variables that only an included project has. Compose uses
+   * this lookup for mapping keys that have no value.
    */
   readonly projectLookUp: Lookup
-  /** `.env:3`; undefined for what is in the environment of the call. */
+  /** Returns where a variable is set, such as `.env:3`, or undefined if it comes from the process environment. */
   readonly whereOf: (variable: string) => string | undefined
   readonly traceOf: TraceOf
   readonly files: TextFiles
@@ -35,14 +35,14 @@ export interface Scope {
 
 export interface ScopeOptions {
   readonly folder: string
-  /** The folder where docker compose is called, if it is another one. Its `.env` wins. */
+  /** The folder in which docker compose runs, if it is not `folder`. Its `.env` takes precedence. */
   readonly calledIn?: string | undefined
   readonly env: EnvSource
   readonly files: TextFiles
   readonly findings: Finding[]
 }
 
-/** The scope of the project itself. */
+/** Creates the scope of the top-level project. */
 export function projectScope({ folder, calledIn = folder, env, files, findings }: ScopeOptions): Scope {
   const lookUp: Lookup = (name) => env.get(name)
   const traceOf: TraceOf = (name) => (lookUp(name) === undefined ? NO_TRACE : { fromShell: [name], hasEmpty: false })
@@ -55,7 +55,8 @@ export function projectScope({ folder, calledIn = folder, env, files, findings }
 }
 
 /**
- * Adds the variables of these files to a scope. Later files win over earlier ones, and what was there wins over all.
+ * Adds the variables of `envFiles` to a scope. Later files win over earlier ones, and the variables of `outer` win over
+ * all files.
  */
 export function withEnvFiles(outer: Scope, envFiles: readonly TextFile[]): Scope {
   const values = new Map<string, { readonly value: Sensitive<string>; readonly where: string; readonly trace: Trace }>()
@@ -111,7 +112,9 @@ export function shapeFinding(spot: Spot, id: string | undefined, text: string): 
 
 const SHAPE_HINT = 'fix the file, because docker compose rejects it too; the rest of the file was read'
 
-/** A text with its variables filled in, such as a path. Undefined, with a finding, where that fails. */
+/**
+ * Returns a scalar, such as a path, with its variables interpolated. On failure, adds a finding and returns undefined.
+ */
 export function textIn(scope: Scope, node: YamlNode, spot: Spot, what: string): string | undefined {
   const written = writtenOf(scope, node, what)
   if (written.kind === 'text') return written.value.reveal()
@@ -122,7 +125,7 @@ export function textIn(scope: Scope, node: YamlNode, spot: Spot, what: string): 
   return undefined
 }
 
-/** The value of a mapping's entry; `bare` where it has none. */
+/** Parses and interpolates a YAML value. The result is `bare` if the value is null or missing. */
 export function writtenOf(scope: Scope, node: YamlNode, what: string): Written {
   if (node.kind !== 'scalar')
     return shapeRefused(`${what} must be a string, not a ${node.kind === 'map' ? 'mapping' : 'list'}`)
@@ -162,11 +165,14 @@ export function interpolated({ lookUp, traceOf }: Scope, text: string): Written 
 
 export const SET_IT = 'set the variable in the environment or in the .env next to the compose file, then import again'
 
-/** What is said of an unset variable. It never has the variable's name, which is mostly the rest of a password. */
+/**
+ * The message for an unset variable. It omits the variable's name, which is usually the part of a password that follows
+ * a `$`.
+ */
 export const IS_UNSET = 'a $ in the value refers to a variable that is not set'
 const DOUBLE_IT = `write $$ if the dollar sign is literal; otherwise ${SET_IT}`
 /**
- * The hint for a dollar sign in an env file. Doubling it would not do: other readers take `$$` for two signs, or for a
- * number.
+ * The hint for a dollar sign in an env file. It does not suggest `$$`, because other programs read `$$` as two dollar
+ * signs or as a process ID.
  */
 export const QUOTE_IT: string = `put the value in single quotes if the dollar sign is literal; otherwise ${SET_IT}`

@@ -1,9 +1,9 @@
 /**
- * Notes where other programs get another value from a line of an `.env` file than python-dotenv does. The `.env` of a
- * hub is also read by Docker Compose (`env_file`), a shell (`set -a; . ./.env`) and Node, and each treats quotes in its
- * own way. This file applies the rules of each, and a note says why the value differs. Pure; nothing is run.
+ * Detects lines of a `.env` file that other programs parse differently from python-dotenv. A hub's `.env` may also be
+ * read by Docker Compose (`env_file`), a shell (`set -a; . ./.env`) and Node, and each has its own quoting rules. This
+ * module applies those rules and returns notes that explain why the value differs. Pure; nothing is run.
  *
- * Invariant: notes are fixed texts, and hold no piece of the value.
+ * Invariant: notes are fixed strings and never contain any part of the value.
  */
 import { parseDotenv } from '../../../hub/index.ts'
 import { parseEnvFile } from '../compose/env-file.ts'
@@ -12,12 +12,15 @@ import { type Assignment, assignmentOf } from './assignment.ts'
 import { nodeValue } from './node-reader.ts'
 import { shellReading } from './shell-reader.ts'
 
-/** Longer assignments are not compared, because people do not write such values by hand. */
+/** Longer assignments are not compared, because values that long are not written by hand. */
 const MAX_LENGTH = 64 * 1024
-/** A variable that python-dotenv, Compose and a shell replace by the same value. Which value does not matter here. */
+/** Matches a variable reference that python-dotenv, Compose and a shell all expand in the same way. */
 const REFERENCE = /\$\{[A-Za-z_]\w*(?::-[\w.,@:/ -]*)?\}/g
 
-/** `written`: the lines of one assignment. */
+/**
+ * Returns a note for each program that would parse an assignment differently. `written` is the assignment's source
+ * text.
+ */
 export function dialectNotes(written: string): Note[] {
   const own = assignmentOf(written)
   if (own === undefined || written.length > MAX_LENGTH) return []
@@ -37,7 +40,7 @@ export function dialectNotes(written: string): Note[] {
 const NOTHING = { get: (): undefined => undefined }
 const SINGLE = 'python-dotenv expands ${NAME} even inside single quotes, but Plenum imports the text as written'
 
-/** The value that python-dotenv reads, under a name that every reader takes. */
+/** Returns the value as python-dotenv parses it. Uses the name `K`, which every parser accepts. */
 function pythonValue({ rest }: Assignment): string | undefined {
   return parseDotenv(`K=${rest}`, NOTHING).values.get('K')?.value.reveal()
 }

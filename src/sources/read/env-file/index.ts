@@ -1,12 +1,12 @@
 /**
- * `plenum import env-file`: `.env` files as python-dotenv reads them (`hub/dotenv.ts`), each name as Airflow or the
- * project's own code would get it. Nothing is executed.
+ * `plenum import env-file`: parses `.env` files as python-dotenv does (see `hub/dotenv.ts`), so each variable has the
+ * value that Airflow or the project's own code would see. Nothing is executed.
  *
- * Invariant: each name of a file gives one object, the last of several. Every line that is no assignment, or not UTF-8,
- * is a finding with its number, and a value that has such a line is not imported.
+ * Invariant: each name in a file produces one entry, from its last assignment. A line that is not an assignment or not
+ * valid UTF-8 is reported with its line number, and a value that includes such a line is not imported.
  *
- * Where Docker Compose, a shell or Node would read another value, a note says so: a hub is often started with one of
- * them and developed with another.
+ * If Docker Compose, a shell or Node would read a different value, the entry gets a note, because a hub is often
+ * deployed with one of these tools and developed with another.
  */
 import { type Dotenv, type DotenvValue, type EnvSource, parseDotenv } from '../../../hub/index.ts'
 import { environmentObject } from '../environment-object.ts'
@@ -36,7 +36,7 @@ function readFile(file: TextFile, env: EnvSource): FileContent {
   const traces = tracesOf(parsed)
   let settings = 0
   for (const [name, value] of parsed.values) {
-    // The metadata that SOPS appends to a file.
+    // Skip the metadata that SOPS appends to the file.
     if (name.startsWith('sops_') && parsed.values.has('sops_mac')) continue
     const { line, lastLine } = value
     if (badLines.some((bad) => bad >= line && bad <= lastLine)) {
@@ -77,7 +77,7 @@ function tracesOf({ values }: Dotenv): ReadonlyMap<string, Trace> {
   const traces = new Map<string, Trace>()
   for (const [name, { references }] of [...values].toSorted(([, a], [, b]) => a.line - b.line)) {
     const parts = references.flatMap(({ name: used, from, isEmpty }): Trace[] => [
-      // A variable that is set nowhere is not named: it may be a piece of a password.
+      // Do not record the name of an unset variable, because it may be part of a password.
       { fromShell: from === 'environment' || from === 'default' ? [used] : [], hasEmpty: isEmpty },
       (from === 'file' ? traces.get(used) : undefined) ?? NO_TRACE,
     ])
@@ -115,7 +115,7 @@ function notesOf({ shown }: TextFile, { earlier, references }: DotenvValue, writ
     const names = [...new Set(taken)].join(', ')
     notes.push({ kind: 'dialect', text: `the value contains ${names} from the environment of this command` })
   }
-  // What is set nowhere is not named: it may be a piece of the value.
+  // The note omits the names of unset variables, because they may be part of the secret.
   if (references.some(({ from }) => from === 'nowhere')) notes.push({ kind: 'dialect', text: NOWHERE })
   return [...notes, ...dialectNotes(written)]
 }

@@ -1,12 +1,14 @@
 /**
- * Reads one assignment of an `.env` file as a POSIX shell does (`set -a; . ./.env`), without running anything. Where
- * the shell would run a command or fill in a variable, the result says so instead of giving a value.
+ * Parses one assignment of a `.env` file as a POSIX shell would (`set -a; . ./.env`), without running anything. If the
+ * shell would run a command or expand a variable, the result describes that instead of giving a value.
  */
 import type { Assignment } from './assignment.ts'
 
 export type ShellReading =
   | { readonly kind: 'value'; readonly text: string }
-  /** What the shell does instead: the rest of a sentence that begins with "a shell". */
+  /**
+   * The shell would not assign a literal value. `text` says why, and completes a sentence that starts with "a shell".
+   */
   | { readonly kind: 'other'; readonly text: string }
 
 export function shellReading({ name, isNameQuoted, hasBlanks, rest }: Assignment): ShellReading {
@@ -23,7 +25,7 @@ const RUNS = other('would run the command in the value')
 const PUTS_IN = other('also expands $NAME without braces')
 const UNCLOSED = other('would report an unclosed quote')
 
-/** Reads to the first blank outside of quotes. */
+/** Parses a shell word, up to the first whitespace outside quotes. */
 class Word {
   readonly #rest: string
   #at = 0
@@ -44,7 +46,9 @@ class Word {
     return { kind: 'value', text: this.#text }
   }
 
-  /** After the value only a comment may follow. The shell takes anything else for a command. */
+  /**
+   * Checks the text after the value. Only a comment may follow, because the shell would run anything else as a command.
+   */
   #end(): ShellReading {
     const behind = this.#rest.slice(this.#at).trimStart()
     if (behind === '' || /^#[^\n]*$/.test(behind)) return { kind: 'value', text: this.#text }
@@ -76,7 +80,7 @@ class Word {
     return UNCLOSED
   }
 
-  /** In double quotes a backslash escapes only these characters, and stays before any other. */
+  /** Handles a backslash inside double quotes. It escapes only a few characters, and is literal before any other. */
   #escapeInQuotes(): void {
     const next = this.#rest.charAt(this.#at + 1)
     if (!'$`"\\\n'.includes(next)) {

@@ -1,4 +1,4 @@
-/** Decodes the values below `data` of a Kubernetes secret, which are base64. */
+/** Decodes the base64 values under `data` in a Kubernetes Secret. */
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Note } from '../found.ts'
 
@@ -8,7 +8,7 @@ export type Decoded =
 
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/
 
-/** Line breaks within the base64 are ignored, as Kubernetes does. */
+/** Decodes base64 to UTF-8 text. Like Kubernetes, it ignores line breaks in the input. */
 export function base64Text(written: string): Decoded {
   const text = written.replaceAll(/[\r\n]/g, '')
   if (text.length % 4 !== 0 || !BASE64.test(text)) {

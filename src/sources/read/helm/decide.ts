@@ -1,9 +1,10 @@
 /**
- * Decides between several places of the values that set one name: the value that tasks get is imported.
+ * Chooses among several definitions of one variable in chart values. The value that tasks get is the one that is
+ * imported.
  *
- * In a container the last setting of a name wins, in this order: secrets and config maps that are passed as a whole
- * (`extraEnvFrom`), `env`, `secret`, `extraEnv`, the component's own `env`. Tasks run in the workers, so the `env` of
- * any other component counts least here.
+ * In a container the last definition wins, in this order: Secrets and ConfigMaps from `extraEnvFrom`, `env`, `secret`,
+ * `extraEnv`, and the component's own `env`. Tasks run in the workers, so the `env` of any other component has the
+ * lowest priority here.
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Note } from '../found.ts'
@@ -16,13 +17,16 @@ export interface Decision {
   readonly given: Given
   readonly value: Sensitive<string>
   readonly notes: readonly Note[]
-  /** Every entry that sets the name, and the keys that these refer to. */
+  /** Every definition of the variable, plus the Secret and ConfigMap keys that the definitions refer to. */
   readonly parts: readonly Given[]
-  /** Why a clean-up cannot remove it. */
+  /** If clean-up cannot remove the variable automatically, the instructions to show to the user. */
   readonly obstacle: string | undefined
 }
 
-/** `outer` has the keys of manifests, which count only where something refers to them. They are added to `reached`. */
+/**
+ * Returns the winning value of each variable. `outer` contains the keys from manifests, which are used only if
+ * something refers to them. Every key that is referred to is added to `reached`.
+ */
 export function decide(
   { set, held, taken }: GivenValues,
   outer: readonly Key[],
@@ -45,7 +49,8 @@ export function decide(
   return [...byName.values()].flatMap((places) => {
     const won = winner(places, findings)
     if (won === undefined) return []
-    // A key that containers also get under its own name is another variable.
+    // Exclude keys that containers also get under their own name through `extraEnvFrom`, because those are separate
+    // variables.
     const behind = places.flatMap((one) => keyBehind.get(one) ?? []).filter((key) => !isGivenWhole(key))
     const parts = [...new Set([...places, ...behind])]
     const obstacles = [
@@ -57,7 +62,7 @@ export function decide(
   })
 }
 
-/** The paths of what is read from a manifest begin with it. */
+/** The prefix of the `path` of every variable that is read from a manifest. */
 export const MANIFEST = 'manifest '
 export const IN_MANIFEST =
   'once Airflow reads from Vault, remove the variable from the pods, then remove the key from the Secret; if the manifest is committed, check its history too'
@@ -66,7 +71,10 @@ const DIFFERS =
 const UNREACHED =
   'the chart values do not pass this Secret or ConfigMap to any container; remove the key once you are sure that nothing else reads it'
 
-/** Identifies a secret or config map. Blanks do not count, because people write `{{ .Release.Name }}` also without. */
+/**
+ * Returns an identifier for a Secret or ConfigMap. Whitespace is ignored, because `{{ .Release.Name }}` may be written
+ * with or without spaces.
+ */
 function nameOf({ kind, name }: Holder): string {
   return JSON.stringify([kind, name.replaceAll(/\s+/g, '')])
 }
@@ -77,7 +85,7 @@ export function keyOf(holder: Holder, key: string): string {
 
 interface Resolved {
   readonly given: Given
-  /** The entry of the chart's own secrets that it refers to. */
+  /** The Secret or ConfigMap key that the variable refers to, if the files define it. */
   readonly from?: Given | undefined
 }
 
@@ -87,7 +95,7 @@ function resolve(given: Given, keys: ReadonlyMap<string, Given>): Resolved {
   return from === undefined ? { given } : { given: { ...given, value: from.value }, from }
 }
 
-/** Findings for secrets that are imported as a whole and are not made by these values. */
+/** Returns a finding for each `extraEnvFrom` item whose Secret or ConfigMap is not defined in the files. */
 function outside(taken: GivenValues['taken'], made: ReadonlySet<string>): Finding[] {
   return taken
     .filter(({ holder }) => !made.has(nameOf(holder)))
@@ -120,12 +128,12 @@ function winner(all: readonly Given[], findings: Finding[]): Omit<Decision, 'par
   }
   const others = all.filter((one) => one !== given)
   const equal = others.filter((one) => isSame(one.value, given.value))
-  // Each team's workers have settings of their own.
+  // Do not warn about differing secrets backend settings, because each team's workers have their own.
   const isBackend = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/.test(given.name)
   for (const other of others.filter((one) => !isBackend && !equal.includes(one))) findings.push(differs(given, other))
   const { value } = given
   if (value.kind === 'reference') {
-    // A setting of Airflow itself is where it should be, and needs no finding.
+    // An Airflow setting belongs in a Kubernetes Secret, so it needs no finding.
     if (given.name.startsWith('AIRFLOW__')) return undefined
     const { kind, name } = value.holder
     const text = `the value is stored in the Kubernetes ${kind} ${JSON.stringify(name)}, not in this file`
@@ -138,7 +146,7 @@ function winner(all: readonly Given[], findings: Finding[]): Omit<Decision, 'par
   return { given, value: value.value, notes: [...value.notes, ...also] }
 }
 
-/** How much a place counts. The highest wins; of equal ones the last. */
+/** Returns the priority of a definition. The highest priority wins, and the last definition wins a tie. */
 function rank(path: string): number {
   const own = path.replace(/^airflow\./, '')
   if (/^workers\.(?:celery\.|kubernetes\.)?env$/.test(own)) return 5

@@ -1,10 +1,10 @@
 /**
- * Reads the lists `connections` and `variables` that the User-Community chart has below `airflow`, as its sync job
- * writes them into Airflow's database. The type stays as it is written. The job also fills in `${NAME}` from
- * Kubernetes, where `connectionsTemplates` or `variablesTemplates` have such a name; an entry that needs this is a
- * finding here.
+ * Reads the `airflow.connections` and `airflow.variables` lists of the User-Community chart in the same way as the
+ * chart's sync job, which writes them to Airflow's database. A connection's type is not normalised. The job also
+ * replaces `${NAME}` with a value from Kubernetes if `connectionsTemplates` or `variablesTemplates` defines that name.
+ * An item that depends on such a value is reported as a finding.
  *
- * Invariant: each entry is an object or a finding. Of several with one id the last counts, as it does for the chart.
+ * Invariant: each item becomes an entry or a finding. As in the chart, the last item wins if several have the same id.
  */
 import { storedVariable } from '../../../airflow/index.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
@@ -16,7 +16,7 @@ import { isNothing, type MergedMap } from './merge.ts'
 import { scalarText } from './scalar-text.ts'
 import type { ScalarText } from '../go-scalar.ts'
 
-/** `airflow`: what stands below that key. */
+/** Returns the connections and variables that the lists define. `airflow` is the mapping under the `airflow` key. */
 export function listedObjects(airflow: MergedMap, findings: Finding[]): FoundEntry[] {
   return LISTS.flatMap((list) => {
     const placed = airflow.entries.get(list.name)
@@ -50,13 +50,13 @@ export function listedObjects(airflow: MergedMap, findings: Finding[]): FoundEnt
 
 interface List {
   readonly name: 'connections' | 'variables'
-  /** The field that names an entry. */
+  /** The name of the field that contains an item's id. */
   readonly id: string
   readonly needed: string
   readonly read: (id: string, fields: Fields, origin: Origin) => FoundEntry | Pick<Finding, 'code' | 'text' | 'hint'>
 }
 
-/** The fields of an entry as text, by their names in the chart. Empty ones are left out. */
+/** The fields of a list item as strings, keyed by their names in the chart. Empty fields are omitted. */
 type Fields = ReadonlyMap<string, ScalarText>
 
 const LISTS: readonly List[] = [
@@ -89,7 +89,7 @@ function readEntry(spot: YamlSpot, node: YamlNode, list: List, templates: Readon
   return 'kind' in read ? read : { severity: 'error', where, id, ...read }
 }
 
-/** The chart leaves out a field that Go takes for false, unless it needs that field. */
+/** Returns the item's scalar fields. Like the chart, it omits optional fields that Go templates treat as false. */
 function fieldsOf({ entries }: YamlMap, needed: string): Fields {
   const fields = [...entries].flatMap(([name, { node }]) => {
     if (node.kind !== 'scalar') return []
@@ -100,13 +100,13 @@ function fieldsOf({ entries }: YamlMap, needed: string): Fields {
   return new Map(fields)
 }
 
-/** The names that Python's `string.Template` fills in. */
+/** Returns the placeholder names that Python's `string.Template` would substitute. */
 function namesIn(text: string): string[] {
   const names = text.matchAll(/\$(?:\$|(?<plain>[_a-z]\w*)|\{(?<braced>[_a-z]\w*)\})/gi)
   return [...names].flatMap(({ groups }) => groups?.['plain'] ?? groups?.['braced'] ?? [])
 }
 
-/** Turns `$$` into `$`, as `string.Template` does. The chart uses it only where there are templates. */
+/** Replaces `$$` with `$`, as `string.Template` does. The chart does this only if templates are defined. */
 function withSingleDollars(fields: Fields): Fields {
   return new Map([...fields].map(([name, one]) => [name, { ...one, text: one.text.replaceAll('$$', () => '$') }]))
 }

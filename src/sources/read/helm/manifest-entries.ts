@@ -1,8 +1,9 @@
 /**
- * Decides what an import takes from manifests: the variables of Airflow's containers, Secrets with Airflow's labels, and
- * other keys that are named like an environment variable.
+ * Selects what to import from Kubernetes manifests: the environment variables of Airflow's containers, Secrets with
+ * Airflow's labels, and other keys that are named like environment variables.
  *
- * Invariant: no value wins over another between containers or Secrets. Both are returned, and the selection refuses them.
+ * Invariant: there is no precedence between containers or between Secrets. If they have different values for a name,
+ * both are returned and the selection step rejects them.
  */
 import { groupBy } from '../../../base/collections/groups.ts'
 import { abridged, plural } from '../../../base/text/plural.ts'
@@ -21,7 +22,10 @@ export interface ManifestEntries {
   readonly facts: readonly string[]
 }
 
-/** The keys that a reference can mean. Of Secrets with one name in several namespaces, none is. */
+/**
+ * Returns the keys that references can resolve to. Omits a key if Secrets of the same name in different namespaces have
+ * different values for it.
+ */
 export function usableKeys({ holders }: Manifests): Key[] {
   const all = groupBy(holders.flatMap(keysOf), ({ holder, name }) => keyOf(holder, name))
   return [...all.values()].flatMap(([first, ...rest]) =>
@@ -29,7 +33,7 @@ export function usableKeys({ holders }: Manifests): Key[] {
   )
 }
 
-/** `stringData` wins over `data`. */
+/** Returns the keys of a Secret or ConfigMap. If a key is in both `stringData` and `data`, `stringData` wins. */
 function keysOf({ keys }: KeyHolder): Key[] {
   return [...new Map(keys.map((key) => [key.name, key])).values()]
 }
@@ -38,12 +42,12 @@ function textOf({ value }: Given): string | undefined {
   return value.kind === 'text' ? value.value.reveal() : undefined
 }
 
-/** The official chart fills them with the URL of Airflow's own database. */
+/** The variables that the official chart sets to the URL of Airflow's metadata database. */
 const CHART_VARIABLES: ReadonlySet<string> = new Set(['AIRFLOW_CONN_AIRFLOW_DB', 'KEDA_DB_CONN'])
-/** Helm's releases, tokens of service accounts, certificates and logins to registries. */
+/** Matches the Secret types to skip: Helm releases, service account tokens, certificates and registry credentials. */
 const OTHER_TYPE = /^(?:helm\.sh|bootstrap\.kubernetes\.io)\/|^kubernetes\.io\/(?:service-account-token|tls|docker)/
 
-/** `reached`: the keys that the values refer to. */
+/** Returns the entries to import from manifests. `reached` contains the keys that chart values already refer to. */
 export function manifestEntries(manifests: Manifests, reached: Set<Given>, findings: Finding[]): ManifestEntries {
   const containerFindings: Finding[] = []
   const usable = usableKeys(manifests)
@@ -64,7 +68,7 @@ export function manifestEntries(manifests: Manifests, reached: Set<Given>, findi
     const unused = ours.filter((key) => key.holder.kind === 'secret' && !isVariable(key))
     if (unused.length > 0) findings.push(unusedFinding(holder.object, unused))
   }
-  // Every container of a release has the same variables.
+  // Remove duplicate findings, because every container of a release has the same variables.
   findings.push(
     ...distinct(containerFindings, ({ code, id, text }) => [code, id, text]),
     ...manifests.sealed.map(sealedFinding),
@@ -111,7 +115,7 @@ function labelledEntry(holder: KeyHolder, { kind, id, team }: Label, findings: F
   return object.kind === 'found' ? [object.found] : []
 }
 
-/** A document has no line of its own. */
+/** Returns the location of a manifest. Uses its `kind` key, because a YAML document has no line number of its own. */
 function placeOf(object: Placed): string {
   return placedAt((object.node.kind === 'map' ? object.node.entries.get('kind') : undefined) ?? object)
 }

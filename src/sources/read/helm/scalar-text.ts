@@ -1,8 +1,8 @@
 /**
- * Turns a scalar of the values into the text that a container gets.
+ * Converts a scalar in chart values to the string that a container gets.
  *
- * Helm writes numbers and booleans of the values as Go does. YAML inside a text of the values goes to Kubernetes as it
- * is, and Kubernetes accepts nothing but text for an environment variable.
+ * Helm formats numbers and booleans as Go does. YAML that is embedded in a string is passed to Kubernetes unchanged,
+ * and Kubernetes accepts only strings as environment variable values.
  */
 import { goScalar, type ScalarText } from '../go-scalar.ts'
 import type { YamlScalar } from '../located-tree.ts'
@@ -36,7 +36,9 @@ function booleanText(written: string, text: string): ScalarText {
   return { text, notes: [{ kind: 'normalised', text: message }] }
 }
 
-/** To Helm every number is a double, written with an exponent from a million on. */
+/**
+ * Converts a number. Helm treats every number as a double, and formats it with an exponent from one million upwards.
+ */
 function numberText(written: string, text: string, isExact: boolean): ScalarText {
   const size = Math.abs(Number(text))
   if (!isExact || size >= 1e6 || (size > 0 && size < 1e-4)) {

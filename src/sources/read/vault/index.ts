@@ -1,15 +1,14 @@
 /**
- * `plenum import vault`: reads secrets from another path, mount, KV version or Vault, with their older versions and
+ * `plenum import vault`: reads secrets from another path, mount, KV version or Vault, including older versions and
  * custom metadata. Nothing is written.
  *
- * Connections and variables are recognised by the folders in which Airflow's backend looks for them, and are converted
- * to Plenum's form. Everything else is a secret and stays as it is.
+ * Connections and variables are recognised by the folders that Airflow's backend reads, and are converted to Plenum's
+ * format. Everything else is imported unchanged as a secret.
  *
- * Invariant: `found` holds the newest version of each object. `history` holds the versions before it, under the same
- * path and the oldest first, so that writing all of them in that order ends with the current value.
+ * Invariant: `found` contains the latest version of each entry. `history` contains the earlier versions by path, oldest
+ * first, so writing them all in order ends with the current value.
  *
- * Not imported: the times of the versions (Vault gives every new version its own time), and the marks of another
- * Plenum.
+ * Version timestamps are not imported, because Vault assigns its own. Neither are the marks of another Plenum hub.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { type Bound, mapBounded } from '../../../base/concurrency/index.ts'
@@ -26,12 +25,12 @@ import { plural } from '../../../base/text/plural.ts'
 
 export interface VaultSourceOptions {
   readonly mount: string
-  /** Folder to read; empty: all of the mount. */
+  /** The folder to read. If empty, the whole mount is read. */
   readonly prefix: string
   readonly version: KvVersion
-  /** Folders below the mount, not below the prefix. */
+  /** The folders for each kind of entry, relative to the mount rather than to `prefix`. */
   readonly layout: SourceLayout
-  /** Requests under way at once. */
+  /** The maximum number of concurrent requests. */
   readonly concurrency: Bound
   /** Whether older versions are read as well. Default true. */
   readonly withVersions?: boolean | undefined
@@ -40,16 +39,19 @@ export interface VaultSourceOptions {
 
 export interface OlderVersion {
   readonly version: number
-  /** Unix ms. */
+  /** The creation time in Unix milliseconds. */
   readonly createdAt: number
-  /** In the form of `FoundEntry`. */
+  /** The version's data, in the same format as `FoundEntry.data`. */
   readonly data: Sensitive<JsonObject>
 }
 
 export interface VaultReading extends Reading {
-  /** Older versions, by the path in the object's `origin.place`. Objects without older versions are not in it. */
+  /**
+   * The older versions of each entry, keyed by the path in its `origin.place`. Entries without older versions are
+   * omitted.
+   */
   readonly history: ReadonlyMap<string, readonly OlderVersion[]>
-  /** The settings of the objects that have some, by the same path. Empty without `withVersions`. */
+  /** The KV settings of the entries that have any, keyed by path. Empty unless `withVersions` is true. */
   readonly settings: ReadonlyMap<
     string,
     { readonly settings: SecretSettings; readonly isUntimed?: boolean | undefined }
@@ -57,15 +59,16 @@ export interface VaultReading extends Reading {
 }
 
 /**
- * @throws {ImportError} 'import-vault-mount', 'import-vault-denied', 'import-vault-version': nothing can be read.
- * A VaultError where Vault itself fails.
+ * Reads all secrets under a folder of the source Vault.
+ * @throws {ImportError} 'import-vault-mount', 'import-vault-denied' or 'import-vault-version' if nothing can be read.
+ * Throws a VaultError if Vault itself fails.
  */
 export async function readVaultSource(client: VaultClient, options: VaultSourceOptions): Promise<VaultReading> {
   const { version, concurrency, withVersions = true, signal } = options
   const mount = trimSlashes(options.mount)
   const prefix = trimSlashes(options.prefix)
   const listing = await listSource(client, { mount, prefix, version, concurrency, signal })
-  // The folder may be a secret itself.
+  // If the prefix has no children, it may be the path of a single secret.
   const paths =
     listing.paths.length === 0 && prefix !== '' ? [prefix] : listing.paths.filter((path) => !isCatalog(path))
   const secrets = await mapBounded(paths, concurrency, async (path) => {
@@ -98,7 +101,10 @@ export async function readVaultSource(client: VaultClient, options: VaultSourceO
   }
 }
 
-/** The catalog of a hub is no secret: each apply writes it from plenum.yaml. */
+/**
+ * Checks whether a path is in a hub's catalog. The catalog is not imported, because every apply generates it from
+ * plenum.yaml.
+ */
 function isCatalog(path: string): boolean {
   return path.startsWith(`${catalogFolder(path.split('/')[1] ?? '')}/`)
 }
@@ -190,8 +196,8 @@ function versionNotes(versions: readonly number[], what: string): Note[] {
 }
 
 /**
- * Custom metadata without Plenum's own keys. Those name the hub that manages a secret and the state of its sync, which
- * mean nothing in this hub.
+ * Returns the custom metadata without Plenum's own keys. Those keys record the source hub and its sync state, which are
+ * meaningless in this hub.
  */
 function foreignMetadata(metadata: CustomMetadata): { customMetadata: CustomMetadata; notes: readonly Note[] } {
   const isOurs = (key: string): boolean => OWN_KEYS.includes(key) || key.startsWith('plenum-')

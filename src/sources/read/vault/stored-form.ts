@@ -1,10 +1,10 @@
 /**
- * Converts an object of another Vault to the form in which Plenum stores it, with notes on what that changes. Pure.
+ * Converts an entry from the source Vault to the format that Plenum stores, with notes about any changes. Pure.
  *
- * The object is read as Airflow's backend reads it (provider 4.7.2 and later). Keys that no connection has would make
- * Airflow lose the connection, so they are removed first.
+ * The entry is parsed as Airflow's backend parses it (provider 4.7.2 and later). Unknown keys are removed first,
+ * because they would make Airflow fail to load the connection.
  *
- * Invariant: notes and reasons name fields and types, never a value. A connection's type is no secret.
+ * Invariant: notes and reasons mention fields and types but never a value. A connection's type is not secret.
  */
 import {
   CONNECTION_FIELDS,
@@ -79,8 +79,9 @@ function connectionForm(id: string, record: JsonObject): StoredForm {
 }
 
 /**
- * Airflow accepts `443.0` as a port, so it becomes a plain number. An `extra` with numbers that would change becomes
- * text, as from every source: version 2 of a real Vault keeps such numbers only in a text.
+ * Normalises the numbers in a connection. A port such as `443.0`, which Airflow accepts, becomes a plain number. An
+ * `extra` whose numbers would change becomes a JSON string, as for every source, because HashiCorp Vault's KV version 2
+ * preserves such numbers only inside a string.
  */
 function withPlainNumbers({ port, extra, ...record }: JsonObject): JsonObject {
   const written = exactNumberText(port)
@@ -93,8 +94,8 @@ function withPlainNumbers({ port, extra, ...record }: JsonObject): JsonObject {
 }
 
 /**
- * The record without the keys that make Airflow lose it. `conn_uri` wins over everything beside it, but an empty one is
- * an unknown key to Airflow.
+ * Removes the keys that would make Airflow fail to load the connection. A `conn_uri` overrides all other keys, but
+ * Airflow treats an empty `conn_uri` as an unknown key.
  */
 function withoutStrangers(record: JsonObject): { readonly kept: JsonObject; readonly notes: Note[] } {
   const uri = record['conn_uri']
@@ -113,11 +114,14 @@ const TEXT_FIELDS = ['conn_type', 'description', 'host', 'login', 'schema'] as c
 
 interface Texts {
   readonly texts: ReadonlyMap<ConnectionField, string>
-  /** Fields that hold a list or a mapping. */
+  /** The fields that contain a list or a mapping instead of a string. */
   readonly objects: readonly string[]
 }
 
-/** The fields that should be text. Airflow passes on a number as it is, and every hook uses it as text. */
+/**
+ * Converts the connection's string fields to strings. Airflow passes a number through unchanged, and every hook uses it
+ * as a string.
+ */
 function textsOf(connection: ReadConnection): Texts {
   const { connType, description, host, login, schema } = connection
   const values = { conn_type: connType, description, host, login, schema }
@@ -161,7 +165,10 @@ const URI: Note = {
   text: 'the connection is a URI, which cannot have a description, upper case in the host, or non-string query values; it is stored as the eight connection fields',
 }
 
-/** The text of an `extra`, alone or in a URI, if it has numbers that JavaScript cannot keep. */
+/**
+ * Returns the JSON string of the `extra` (from the field or the URI) if it has numbers that JavaScript cannot represent
+ * exactly.
+ */
 function ownText({ extra, uri, conn_uri: connUri }: JsonObject): string | undefined {
   const written = connUri ?? uri
   const text = typeof written === 'string' ? uriExtraText(written) : extra
