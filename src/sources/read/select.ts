@@ -1,8 +1,7 @@
 /**
  * Decides which of the found items are imported, and which entries they become. Pure. The steps are:
  *
- * 1. Check each item: is it selected, not a default, of a selected class, valid for Vault and Airflow, and small
- * enough?
+ * 1. Check each item: selected, not a default, of a selected class, valid for Vault and Airflow, and not too big.
  * 2. Skip environment variables that have different values in different compose services.
  * 3. Group by id. Equal values from several locations become one entry, and different values are a collision.
  * 4. Merge each project's environment variables into the fields of one secret.
