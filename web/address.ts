@@ -1,21 +1,15 @@
-/**
- * URLs and navigation. The URL stores the UI's state (screen, environment and filters) and never contains a secret
- * value.
- */
+/** The address is the page's state: screen, environment, filters. It never holds a value. */
 import type { Entry } from './model/entry.ts'
 
 type Query = Readonly<Record<string, string | undefined>>
 
 export const FOLDERS = { connection: 'connections', variable: 'variables', secret: 'projects' } as const
 
-/** The single-use tokens from a link's fragment. They are removed from the URL before the first request. */
+/** The single-use tokens of a link. They leave the address before the first request. */
 const fragment = new URLSearchParams(location.hash.slice(1))
 if (location.hash.startsWith('#wrap')) history.replaceState(history.state, '', here())
 
-/**
- * Returns the link's wrapping token for `env`, only once. If `env` is omitted, returns the token for the environment in
- * the URL.
- */
+/** Without `env`, the token for the environment that the address names. */
 export function takeWrapped(env?: string): string | null {
   const name = env === undefined ? 'wrap' : `wrap.${env}`
   const taken = fragment.get(name)
@@ -34,10 +28,7 @@ export function addressOf(path: string, query: Query = {}): string {
   return `/ui/${path.split('/').map(encodeURIComponent).join('/')}${search && `?${search}`}`
 }
 
-/**
- * Returns the URL of an entry. It includes the project, because with `teams: apart` several teams may have an entry
- * with the same id.
- */
+/** It names the project, because teams that are apart may each have an entry of the same id. */
 export function entryAddress(env: string, { kind, id, catalog }: Entry): string {
   return addressOf(`${env}/${FOLDERS[kind]}/${id}`, {
     project: kind === 'secret' ? undefined : catalog?.project,
@@ -55,10 +46,7 @@ export function setParameter(name: string, value: string): void {
   replace(url.href)
 }
 
-/**
- * Each browser history entry stores its position as its state, so that Back or Forward can be undone if the user
- * chooses to stay.
- */
+/** Each history entry has its position as its state, so that a refused Back or Forward can be undone. */
 let position: number = history.state ?? 0
 history.replaceState(position, '')
 
@@ -74,20 +62,17 @@ export function confirmDiscard(): boolean {
   return confirm('Discard your unsaved changes?')
 }
 
-/** Returns whether navigation may proceed. Prompts the user only once, even if several forms have unsaved changes. */
+/** Asks once, however many forms have unsaved changes. */
 export function mayLeave(events: readonly string[] = Object.values(LEAVE)): boolean {
   return events.every((type) => dispatchEvent(new Event(type, { cancelable: true }))) || confirmDiscard()
 }
 
-/**
- * Navigates from code. Unsaved changes in an open dialog are ignored, because submitting the dialog is what triggers
- * the navigation.
- */
+/** For code. An open dialog does not object, because submitting it is what navigates. */
 export function go(address: string): void {
   if (mayLeave([LEAVE.screen])) push(address)
 }
 
-/** Navigates when the user clicks a link, after confirming that any unsaved changes may be discarded. */
+/** For links. */
 export function follow(address: string): void {
   if (mayLeave()) push(address)
 }
@@ -99,11 +84,10 @@ function push(address: string): void {
   dispatchEvent(new Event('popstate'))
 }
 
-// Back and Forward cannot be cancelled. This listener runs first, so it can undo the navigation before any screen sees
-// it.
+// Back and Forward cannot be cancelled. This listener is the first, so it can hide the move from the screens and undo it.
 addEventListener('popstate', (event) => {
   if (!event.isTrusted) return
-  // A history entry has no position if the user created it by typing a fragment into the address bar.
+  // An entry without a position comes from a fragment typed into the address bar.
   if (typeof event.state !== 'number') return history.replaceState((position += 1), '')
   if (event.state === position) return
   if (mayLeave()) position = event.state
@@ -113,9 +97,7 @@ addEventListener('popstate', (event) => {
   }
 })
 
-/**
- * Returns the URL to open after sign-in. It is always inside the web UI, so a crafted link cannot redirect elsewhere.
- */
+/** Where a sign-in leads. A link cannot make it lead out of the page. */
 export function destination(to: string): string {
   return to.startsWith('/ui/') && !to.startsWith('/ui/sign-in') ? to : '/ui/'
 }

@@ -1,4 +1,4 @@
-/** Formats times, counts, commands and errors for the web UI. */
+/** How the page words times, amounts and failures. */
 import { shellQuote } from '../src/airflow/index.ts'
 import { plural } from '../src/base/text/plural.ts'
 
@@ -28,14 +28,14 @@ export function listText(names: readonly string[]): string {
 }
 
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : 'An unknown error occurred.'
+  return error instanceof Error ? error.message : 'The page failed for an unknown reason.'
 }
 
 export function applyCommand(env: string): string {
   return `plenum apply -e ${env}`
 }
 
-/** Converts a CLI message or hint into a sentence, with a capital letter and a final period. */
+/** A message or hint of the command line, as a sentence. */
 export function sentence(text: string): string {
   return text.replace(/^[a-z](?=[a-z]*\b(?![._]\w))/, (first) => first.toUpperCase()).replace(/(?<![.?])$/, '.')
 }

@@ -1,25 +1,25 @@
 /**
- * The error thrown when a connection cannot be parsed from, or written in, one of Airflow's formats (URI or JSON).
+ * The error for a connection that cannot be read from, or written as, one of Airflow's forms (URI, JSON).
  *
- * Invariant: a message identifies the format and the field or key, but never quotes the input, because any part of a
- * connection URI could belong to the password. The only exception is the name of a query parameter.
+ * Invariant: a message names the form and the place (field, key), and never holds a piece of the text: any piece of a
+ * connection URI may be part of its password. The one exception is the name of a query parameter.
  */
 
 export type AirflowFormatErrorCode =
-  /** Airflow would not accept the input as a connection URI. */
+  /** Text that Airflow would not take for a connection URI. */
   | 'airflow-uri'
-  /** Airflow would not accept the input as a JSON connection. */
+  /** Text that Airflow would not take for a connection as JSON. */
   | 'airflow-json'
   /** `extra` is not a JSON object. */
   | 'airflow-extra'
-  /** The connection cannot be represented as a URI. */
+  /** A connection that no URI can express. */
   | 'airflow-uri-inexpressible'
 
 export class AirflowFormatError extends Error {
   override readonly name = 'AirflowFormatError'
   readonly code: AirflowFormatErrorCode
   readonly connId: string
-  /** A suggested fix that is more specific than the default hint for the error code. */
+  /** The fix, where it is more specific than the one for the code. */
   readonly hint: string | undefined
 
   constructor(code: AirflowFormatErrorCode, connId: string, message: string, hint?: string) {

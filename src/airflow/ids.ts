@@ -1,30 +1,30 @@
 /**
- * Checks that connection IDs and variable keys work everywhere Airflow uses them: in Vault, environment variables,
- * templates, the CLI and the REST API. All of these accept `[A-Za-z0-9_.-]{1,200}`.
+ * Checks that connection ids and variable keys work everywhere Airflow uses them: in Vault, environment variables,
+ * templates, the command line and the REST API. All of these accept `[A-Za-z0-9_.-]{1,200}`.
  *
- * This check is not a security boundary. Airflow does not validate the IDs that tasks request, and an ID that contains
- * `..` can escape its folder in Vault. Only the Vault policy restricts access.
+ * This check protects no secret: Airflow does not check the ids that tasks ask for, and an id with `..` leads out of
+ * its folder in Vault. Only the Vault policy protects.
  */
 
 export interface IdFinding {
   readonly severity: 'error' | 'warning'
-  /** Describes the problem. Shown after a colon in messages. */
+  /** What is wrong. Messages put it after a colon. */
   readonly text: string
-  /** Describes how to fix the problem. */
+  /** What to do. */
   readonly hint: string
 }
 
 const SAFE = /^[A-Za-z0-9_.-]{1,200}$/
-const CHARACTERS = 'use only letters, digits, "_", "." and "-" (at most 200 characters)'
+const CHARACTERS = 'use letters, digits, "_", "." and "-" alone, 200 at most'
 
 export function checkConnectionId(id: string): IdFinding | undefined {
   if (id.includes('/')) {
     return error(
-      'a connection ID must not contain "/": Airflow\'s CLI, REST API and environment variables do not accept it',
-      `${CHARACTERS}, for example "${id.replaceAll('/', '_')}"`,
+      'a connection id may not hold "/": Airflow\'s command line, REST API and environment variables refuse it',
+      `${CHARACTERS}; "${id.replaceAll('/', '_')}" would do`,
     )
   }
-  return checkSegment(id, 'connection ID')
+  return checkSegment(id, 'connection id')
 }
 
 export function checkVariableKey(key: string): IdFinding | undefined {
@@ -36,15 +36,15 @@ export function checkVariableKey(key: string): IdFinding | undefined {
   return (
     broken.find((finding) => finding !== undefined) ?? {
       severity: 'warning',
-      text: `a key that contains "/" works only in Vault: it cannot be set as an environment variable, Jinja reads {{ var.value.${key} }} as a division, and multi-team Airflow looks it up under another team`,
-      hint: `rename it to "${key.replaceAll('/', '_')}", or read it with var.value.get('${key}')`,
+      text: `the "/" in it works only in Vault: no environment variable can have it, {{ var.value.${key} }} is a division, and with teams Airflow looks for it under another team`,
+      hint: `"${key.replaceAll('/', '_')}" would work everywhere; otherwise use var.value.get('${key}')`,
     }
   )
 }
 
 /**
- * Returns the environment variable that Airflow falls back to if the connection is not in Vault. The name is upper
- * case, so IDs that differ only in case share the same variable.
+ * The environment variable that Airflow reads when Vault has no such connection. It is in upper case, so that two ids
+ * which differ only in case share it.
  */
 export function connectionEnvName(id: string): string {
   return `AIRFLOW_CONN_${id.toUpperCase()}`
@@ -55,28 +55,22 @@ export function variableEnvName(key: string): string {
 }
 
 const EMPTY_SEGMENT = error(
-  'a variable key must not start or end with "/" or contain "//": Airflow would request a different Vault path',
+  'a variable key may not start or end with "/" or hold "//": the request would go to another path',
   CHARACTERS,
 )
 
 function checkSegment(text: string, what: string): IdFinding | undefined {
   if (text === '.' || text === '..')
-    return error(
-      '"." and ".." are relative path segments, so the lookup would go to a different Vault path',
-      'use a different name',
-    )
-  if (text === '') return error(`a ${what} must not be empty`, CHARACTERS)
+    return error('it is a relative path segment, which leaves its folder on the way to Vault', 'give it a name')
+  if (text === '') return error(`a ${what} may not be empty`, CHARACTERS)
   if (text.length > 200) return tooLong(what)
   if (SAFE.test(text)) return undefined
-  const invalid = /[^A-Za-z0-9_.-]/u.exec(text)?.[0] ?? ''
-  return error(`a ${what} must not contain ${JSON.stringify(invalid)}`, CHARACTERS)
+  const odd = /[^A-Za-z0-9_.-]/u.exec(text)?.[0] ?? ''
+  return error(`a ${what} may not hold ${JSON.stringify(odd)}`, CHARACTERS)
 }
 
 function tooLong(what: string): IdFinding {
-  return error(
-    `a ${what} must not be longer than 200 characters`,
-    'use a shorter name: Airflow truncates or rejects longer ones',
-  )
+  return error(`a ${what} may not be longer than 200 characters`, 'Airflow cuts or refuses longer ones; shorten it')
 }
 
 function error(text: string, hint: string): IdFinding {

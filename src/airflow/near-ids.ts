@@ -1,15 +1,12 @@
-/** Finds "did you mean" suggestions for a misspelt ID or word. Pure; this file also runs in the browser. */
+/** "Did you mean": the known ids and words that are near to a misspelt one. Pure; this file also runs in the browser. */
 
 export interface NearId {
   readonly id: string
-  /**
-   * How the suggestion differs from the input. `case`: only in letter case. `dash`: in `-` versus `_`, and possibly
-   * case. `letters`: in one or two letters.
-   */
+  /** `case`: in upper and lower case alone. `dash`: in `-` and `_` too. `letters`: in a letter or two. */
   readonly differs: 'case' | 'dash' | 'letters'
 }
 
-/** Returns the known IDs that are similar to `id`, closest first. `id` itself is excluded. */
+/** The nearest come first. The id itself is not among them. */
 export function nearIds(id: string, known: Iterable<string>): NearId[] {
   const wanted = plain(id)
   const limit = wanted.length < 5 ? 1 : 2
@@ -24,10 +21,10 @@ export function nearIds(id: string, known: Iterable<string>): NearId[] {
     .map(({ other, distance }) => ({ id: other, differs: distance < 0 ? 'case' : distance === 0 ? 'dash' : 'letters' }))
 }
 
-/** Returns the known word that is closest to `word`, or undefined if none is close enough. */
+/** Undefined when none is near enough to be meant. */
 export function nearestWord(word: string, known: Iterable<string>): string | undefined {
   const wanted = plain(word)
-  // Allow one typo, plus one more for every four letters.
+  // One slip in a short word, one more for every four letters.
   let best = 1 + Math.floor(wanted.length / 4)
   let found: string | undefined
   for (const candidate of known) {
@@ -44,10 +41,7 @@ function plain(word: string): string {
   return word.toLowerCase().replaceAll('-', '_')
 }
 
-/**
- * Counts the insertions, deletions, substitutions and adjacent swaps needed to turn `a` into `b`. The result is capped
- * at `limit + 1`.
- */
+/** Insertions, deletions, replacements and swaps of neighbours. Anything beyond `limit` is `limit + 1`. */
 function editDistance(a: string, b: string, limit: number): number {
   if (Math.abs(a.length - b.length) > limit) return limit + 1
   let beforeLast: number[] = []

@@ -1,13 +1,11 @@
-/** Defines where Plenum's files are mounted in Airflow's pods, and formats names and variables for Kubernetes. Pure. */
+/** Where Airflow's pods find what Plenum gives them, and how names and variables are written for Kubernetes. Pure. */
 import { environmentName } from './render.ts'
 import type { AirflowSetting } from './settings.ts'
 
-/**
- * Paths inside the pods. Whole folders are mounted, because a `subPath` mount is not updated when a file is renewed.
- */
+/** Folders are mounted whole, because a `subPath` mount never sees a renewed file. */
 export const POD_FILES = {
   folder: '/var/run/plenum',
-  /** Mounted only in the pods of a team that logs in with AppRole. */
+  /** Only in the pods of a team that logs in with AppRole. */
   teamFolder: '/var/run/plenum-team',
   token: 'token',
   ca: 'ca.pem',
@@ -15,7 +13,7 @@ export const POD_FILES = {
   kwargs: 'backend_kwargs.json',
 } as const
 
-/** Converts a role or project name to a valid Kubernetes object name. */
+/** A name that Kubernetes accepts, from the name of a role or project. */
 export function objectName(name: string): string {
   return name
     .toLowerCase()
@@ -23,9 +21,7 @@ export function objectName(name: string): string {
     .replace(/-$/, '')
 }
 
-/**
- * Returns the items for a container's `env`. `$` is escaped as `$$`, because Kubernetes expands `$(NAME)` in values.
- */
+/** The items of a container's `env`. Kubernetes expands `$(NAME)` in a value, and turns `$$` into `$`. */
 export function envItems(settings: readonly AirflowSetting[]): { name: string; value: string }[] {
   return settings.map((one) => ({ name: environmentName(one), value: one.value.replaceAll('$', '$$$$') }))
 }

@@ -1,100 +1,94 @@
 /**
- * Generates the settings that connect Airflow to Vault: the `[secrets]` section, and the kwargs file that it points to,
- * which contains the keyword arguments for Airflow's VaultBackend.
+ * Makes the settings with which Airflow finds its Vault: the `[secrets]` section, and the kwargs file that it points
+ * to, with the keyword arguments of Airflow's VaultBackend.
  *
- * Invariant: the settings contain no secrets. `role_id` and `secret_id` appear only in the kwargs file (mode 0600).
- * Airflow 2.6.2 and later read that file by running `[secrets] backend_kwargs_cmd`. Airflow splits the command using
- * shell rules, but runs it without a shell. If the output is not valid JSON, Airflow only logs a warning and creates
- * the backend without arguments, so the file is always generated here instead of being written by hand.
+ * Invariant: the settings hold no secret. `role_id` and `secret_id` are only in the kwargs file (mode 0600). Airflow
+ * reads that file by running a command, `[secrets] backend_kwargs_cmd`, which it does from 2.6.2 on. Airflow splits the
+ * command as a shell would, and runs it without one. If the output is not valid JSON, Airflow only logs a warning and
+ * builds the backend without arguments. So the file is always generated here, never written by hand.
  *
- * If Airflow logs in with an identity provided by its platform, the kwargs contain no secret. They are then inlined in
- * the settings, so no file has to be copied to Airflow's machines.
+ * Where Airflow logs in with the identity that its platform gives it, there is no secret. The keyword arguments then
+ * stand in the settings themselves, so that nothing else has to be brought to Airflow's machines.
  *
- * The `[secrets]` section applies to all processes. Every Airflow 2 process uses it, and Airflow 3 tasks use it when
+ * The `[secrets]` section serves all processes: in Airflow 2 each of them uses it, and tasks of Airflow 3 do so when
  * `[workers] secrets_backend` is not set (checked in 3.3.2).
  *
- * Provider 2.0.0 and later either support the kwargs used here or pass them on to hvac, the Python client for Vault
- * (`namespace`, `verify`, `cert`). There are two exceptions: the JWT kwargs, which plenum.yaml validation rejects for
- * older providers, and `use_team_secrets_path`, which is set only for providers that support it. The namespace must be
- * passed as a kwarg, because hvac does not read VAULT_NAMESPACE.
+ * All providers from 2.0.0 on know the keywords used here, or pass them on to hvac, Python's client for Vault
+ * (`namespace`, `verify`, `cert`). The exceptions are those for a JWT, which the check of plenum.yaml keeps from older
+ * providers, and `use_team_secrets_path`, which only those providers get that know it. The namespace has to be among the
+ * keywords, because hvac does not read VAULT_NAMESPACE.
  */
 import { shellQuote } from '../base/text/shell-quote.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { isAtLeast, parseVersion, takesPathLists, versionWarnings } from './versions.ts'
 import { isLoopbackHost } from '../base/text/loopback.ts'
 
-/** How Airflow connects to Vault, and where its secrets are stored. */
+/** Where Airflow finds its Vault, and its secrets there. */
 export interface BackendOptions {
-  /** For example `3.3` or `3.3.2`. */
+  /** `3.3` or `3.3.2` */
   readonly airflowVersion: string
   /** Version of apache-airflow-providers-hashicorp. */
   readonly providerVersion: string
-  /** Vault's URL, such as `https://vault.example.com:8200`. */
+  /** `https://vault.example.com:8200` */
   readonly address: string
-  /** The path of the KV v2 mount, without leading or trailing slashes and without `data/`. */
+  /** KV version 2, without slashes around it and without `data/`. */
   readonly mount: string
-  /** The folder that contains connections, or several folders in lookup order. */
+  /** One folder, or several in the order in which they are asked. */
   readonly connectionsPath: string | readonly string[]
   readonly variablesPath: string | readonly string[]
-  /** The mount path of the auth method, relative to `auth/`. */
+  /** Where the auth method is mounted below `auth/`. */
   readonly authMount: string
-  /** The platform identity to log in with instead of stored credentials. By default, Airflow logs in with AppRole. */
+  /** The login without a credential. Default: with AppRole. */
   readonly platform?: PlatformIdentity | undefined
   readonly namespace?: string | undefined
-  /** The path of a PEM file with CA certificates. Default: the CAs that Python trusts. */
+  /** Path of a PEM file. Default: the certificates that Python knows. */
   readonly caCert?: string | undefined
-  /** The path of a single PEM file that contains Airflow's client certificate and its key. */
+  /** Path of one PEM file that holds Airflow's own certificate and its key. */
   readonly clientCert?: string | undefined
-  /** Disables certificate verification, so that any server that responds at the address is trusted. */
+  /** Accepts any certificate, and so trusts any server that answers at the address. */
   readonly skipVerify?: boolean | undefined
-  /** The Vault folder that contains Airflow's configuration options. By default, no options are read from Vault. */
+  /** The folder in Vault with Airflow's configuration options. Default: none are in Vault. */
   readonly configPath?: string | undefined
 }
 
-/** A login that uses a token file provided by the platform that Airflow runs on. */
+/** A login with the token that Airflow's platform keeps in a file. */
 export interface PlatformIdentity {
   readonly kind: 'kubernetes' | 'jwt'
   /** The name of the role in Vault. */
   readonly role: string
-  /** The absolute path of the token file, as seen by Airflow's processes. */
+  /** Absolute path of the file, as Airflow's processes see it. */
   readonly tokenFile: string
 }
 
-/** An Airflow configuration option whose value is stored in Vault. */
+/** One of Airflow's own configuration options, with its value in Vault. */
 export interface VaultOption {
-  /** The option's name, such as `core.fernet_key`. */
+  /** `core.fernet_key` */
   readonly option: string
-  /** The path of the secret, relative to `configPath`. */
+  /** Below `configPath`. */
   readonly key: string
 }
 
 export interface SettingsOptions extends BackendOptions {
   readonly options?: readonly VaultOption[] | undefined
-  /** The absolute path of the JSON kwargs file, as seen by Airflow's processes. */
+  /** Absolute path of the JSON file with the whole kwargs, as Airflow's processes see it. */
   readonly kwargsFile: string
-  /**
-   * On Airflow 3, also sets the `[workers]` backend, which overrides any value from a shared airflow.cfg. Default
-   * false.
-   */
+  /** Also sets the backend of tasks on Airflow 3, so that none from a common airflow.cfg counts. Default false. */
   readonly isWorkerLocal?: boolean | undefined
-  /**
-   * The port of `plenum agent` on 127.0.0.1. If set, Airflow reads secrets through the agent and needs no credentials
-   * or files.
-   */
+  /** The port of `plenum agent` on 127.0.0.1. Airflow then reads there, with no credential and no file. */
   readonly agentPort?: number | undefined
   readonly page?: PageOptions | undefined
 }
 
-/** Settings for the page that the plugin in python/airflow-plugin adds to Airflow's UI. */
+/** For the plugin in python/airflow-plugin. */
 export interface PageOptions {
-  /** The name of the Vault role that the plugin's page logs in with. */
+  /** The name in Vault of the page's own role. */
   readonly role: string
   readonly uiUrl: string | undefined
-  /** The hub's name and layout, passed to the plugin unchanged. */
+  /** The hub's name and layout, which the plugin gets as they are. */
   readonly hub: Kwargs
 }
 
-/** The file with the AppRole credentials of the plugin's page. The plugin looks for it next to the kwargs file. */
+/** The page's AppRole credentials. The plugin finds the file in the folder of the kwargs file. */
 export const PAGE_LOGIN_FILE = 'page_login.json'
 
 export interface KwargsOptions extends BackendOptions {
@@ -116,7 +110,7 @@ export interface AirflowSettings {
 export class AirflowSettingsError extends Error {
   override readonly name = 'AirflowSettingsError'
   readonly code = 'airflow-settings'
-  /** The name of the invalid option, such as `mount` or `kwargsFile`. */
+  /** The option: `mount`, `kwargsFile`, ... */
   readonly option: string
 
   constructor(option: string, message: string) {
@@ -128,7 +122,7 @@ export class AirflowSettingsError extends Error {
 /** The value of `[secrets] backend`. */
 export const BACKEND = 'airflow.providers.hashicorp.secrets.vault.VaultBackend'
 
-/** Matches the environment variables that configure Airflow's secrets backend. */
+/** The variables that choose Airflow's secrets backend. */
 export const BACKEND_VARIABLE: RegExp = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND(?:_KWARGS)?(?:_CMD|_SECRET)?$/
 
 /** @throws {AirflowSettingsError} or AirflowVersionError. */
@@ -164,9 +158,8 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
 }
 
 /**
- * Returns the plugin's settings. The plugin normally takes Vault's address and certificates from the backend kwargs. It
- * gets separate kwargs if the backend may point to an agent, because an agent reads with Airflow's role. This includes
- * pods with a platform login, which may run an agent as a sidecar.
+ * The plugin takes Vault's address and certificates from the backend's keyword arguments. It gets its own where those may
+ * lead to an agent, which reads with Airflow's role: a pod with a platform login may have one as a sidecar.
  */
 function pageSettings(options: SettingsOptions, { role, uiUrl, hub }: PageOptions): AirflowSetting[] {
   const { platform, agentPort, kwargsFile } = options
@@ -181,10 +174,7 @@ function pageSettings(options: SettingsOptions, { role, uiUrl, hub }: PageOption
   ]
 }
 
-/**
- * Returns the settings with the kwargs inlined. If the kwargs contain a secret, the result must not be stored or
- * displayed.
- */
+/** The settings with these keyword arguments in them. With a secret among those, they must not be stored or shown. */
 export function withInlineKwargs({ settings, warnings }: AirflowSettings, kwargs: Kwargs): AirflowSettings {
   const inline = (one: AirflowSetting): AirflowSetting =>
     /backend_kwargs(?:_cmd)?$/.test(one.key)
@@ -193,24 +183,24 @@ export function withInlineKwargs({ settings, warnings }: AirflowSettings, kwargs
   return { settings: settings.map(inline), warnings }
 }
 
-/** Returns the contents of the kwargs file. @throws {AirflowSettingsError} or AirflowVersionError. */
+/** The text of the kwargs file. @throws {AirflowSettingsError} or AirflowVersionError. */
 export function backendKwargs(options: KwargsOptions): Sensitive<string> {
   checkOptions(options)
   const { roleId, secretId } = options
-  if (roleId === '') throw new AirflowSettingsError('roleId', "Airflow's role_id is empty")
+  if (roleId === '') throw new AirflowSettingsError('roleId', 'the role_id of Airflow is empty')
   const kwargs = kwargsWith({ auth_type: 'approle', role_id: roleId }, options)
   return secretId.map((clear) => {
-    if (clear === '') throw new AirflowSettingsError('secretId', "Airflow's secret_id is empty")
+    if (clear === '') throw new AirflowSettingsError('secretId', 'the secret_id of Airflow is empty')
     return fileText({ ...kwargs, secret_id: clear })
   })
 }
 
-/** Returns the contents of the kwargs file for logging in with a platform identity. */
+/** The text of the kwargs file of an Airflow that logs in without a credential. */
 export function platformKwargsText(options: BackendOptions, platform: PlatformIdentity): string {
   return fileText(platformKwargs(options, platform))
 }
 
-/** Returns the contents of the kwargs file for using the Vault token in `tokenFile`. */
+/** The text of the kwargs file of an Airflow that reads a token from `tokenFile`. */
 export function tokenKwargsText(options: BackendOptions, tokenFile: string): string {
   checkOptions(options)
   checkFile('tokenFile', tokenFile)
@@ -228,7 +218,7 @@ function platformKwargs(options: BackendOptions, { kind, role, tokenFile }: Plat
   )
 }
 
-/** A dummy token. The provider requires a token, but the agent ignores it. */
+/** The provider insists on a token, which the agent ignores. */
 export const AGENT_TOKEN = 'ignored-by-plenum-agent'
 
 function agentKwargs(options: BackendOptions, port: number): Kwargs {
@@ -245,10 +235,7 @@ function fileText(kwargs: Kwargs): string {
   return `${JSON.stringify(kwargs, null, 2)}\n`
 }
 
-/**
- * Serializes the kwargs as one line of JSON. Escapes the characters that Airflow (`$NAME`, and `%` in airflow.cfg) or
- * Helm (`{{`) would interpolate.
- */
+/** JSON without what Airflow replaces in a setting (`$NAME`, and `%` in airflow.cfg), or Helm in values (`{{`). */
 function inOneLine(kwargs: Kwargs): string {
   return JSON.stringify(kwargs)
     .replaceAll('$', String.raw`\u0024`)
@@ -256,7 +243,7 @@ function inOneLine(kwargs: Kwargs): string {
     .replaceAll(/(?<=\{)\{/g, String.raw`\u007b`)
 }
 
-/** Builds the backend kwargs. `login` contains `auth_type` and the arguments for that auth method. */
+/** `login` has the `auth_type` and what it needs. */
 function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
   const { address, mount, connectionsPath, variablesPath, authMount, namespace, caCert } = options
   const { configPath = null, clientCert, skipVerify = false } = options
@@ -267,10 +254,10 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
     kv_engine_version: 2,
     connections_path: oneOrList(connectionsPath),
     variables_path: oneOrList(variablesPath),
-    // `null` if no configuration options are stored in Vault. If the key were omitted, Airflow would query Vault for
-    // every `*_secret` option.
+    // `null` when no configuration options are in Vault. Without this key Airflow would look there for each `*_secret`
+    // option.
     config_path: configPath,
-    // By default, the provider expects each auth method to be mounted under its own name.
+    // The default of each auth method is the mount of its own name.
     ...(authMount === login['auth_type'] ? {} : { auth_mount_point: authMount }),
     ...(namespace === undefined || namespace === '' ? {} : { namespace }),
     ...(skipVerify ? { verify: false } : caCert === undefined ? {} : { verify: caCert }),
@@ -278,8 +265,7 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
     ...((skipVerify || caCert !== undefined) && ownSessionHidesVerify(options.providerVersion)
       ? { session: null }
       : {}),
-    // Otherwise, with `[core] multi_team`, the provider would look for a team's secrets in a subfolder named after the
-    // team.
+    // With `[core] multi_team` the provider would look for a team's secrets below a folder of the team's name.
     ...(isAtLeast(parseVersion(options.providerVersion, 'provider'), [4, 6, 0])
       ? { use_team_secrets_path: false }
       : {}),
@@ -287,8 +273,8 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
 }
 
 /**
- * Checks whether this provider version passes its own session to hvac. That session's `verify` overrides both the
- * `verify` kwarg and VAULT_CACERT. The provider skips creating it if the kwargs contain a `session` key.
+ * These providers give hvac a session of their own, whose `verify` replaces both the keyword and VAULT_CACERT. They make
+ * none if the keywords have the key `session`.
  */
 function ownSessionHidesVerify(providerVersion: string): boolean {
   const provider = parseVersion(providerVersion, 'provider')
@@ -313,7 +299,7 @@ function checkOptions(options: BackendOptions): void {
     if (paths.length > 1 && !takesPathLists(options.providerVersion))
       throw new AirflowSettingsError(
         name,
-        `provider ${options.providerVersion} accepts only one folder for ${name}, not a list`,
+        `provider ${options.providerVersion} takes one folder as ${name}, not a list`,
       )
   }
   if (caCert !== undefined) checkFile('caCert', caCert)
@@ -324,21 +310,21 @@ function checkFile(name: 'kwargsFile' | 'caCert' | 'clientCert' | 'tokenFile', p
   if (!path.startsWith('/'))
     throw new AirflowSettingsError(
       name,
-      `${name} must be an absolute path, because Airflow's processes run in different working directories`,
+      `${name} must be an absolute path: Airflow's processes start in folders of their own`,
     )
-  if (/\p{Cc}/u.test(path)) throw new AirflowSettingsError(name, `${name} must not contain control characters`)
+  if (/\p{Cc}/u.test(path)) throw new AirflowSettingsError(name, `${name} may hold no control character`)
 }
 
-/** Validates a Vault path. Secret folders must not start with `data/`, because hvac adds that prefix itself. */
+/** Refuses a path with `data/` in front, because hvac adds that itself. */
 function checkPath(name: string, path: string): void {
   const segments = path.split('/')
-  const isInvalid = segments.some(
+  const odd = segments.some(
     (segment) => segment === '' || segment === '.' || segment === '..' || /[\p{Cc}?#%]/u.test(segment),
   )
-  if (isInvalid)
+  if (odd)
     throw new AirflowSettingsError(
       name,
-      `invalid ${name} ${JSON.stringify(path)}: expected names separated by "/", with no leading or trailing "/"`,
+      `${name} ${JSON.stringify(path)} must be names joined by "/", without one at either end`,
     )
   if ((name === 'connectionsPath' || name === 'variablesPath') && segments[0] === 'data') {
     throw new AirflowSettingsError(
@@ -351,10 +337,13 @@ function checkPath(name: string, path: string): void {
 function parseAddress(address: string): URL {
   const url = URL.canParse(address) ? new URL(address) : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol)) {
-    throw new AirflowSettingsError('address', 'the Vault address must be an http or https URL')
+    throw new AirflowSettingsError('address', 'the address of Vault must be a http or https URL')
   }
   if (url.username !== '' || url.password !== '' || url.search !== '' || url.hash !== '') {
-    throw new AirflowSettingsError('address', 'the Vault address must not contain credentials, a query or a fragment')
+    throw new AirflowSettingsError(
+      'address',
+      'the address of Vault must be a plain URL, without login, query and fragment',
+    )
   }
   return url
 }
@@ -367,9 +356,7 @@ export function readsKwargsCommand(airflowVersion: string): boolean {
 function ignoredWarnings({ airflowVersion, platform }: SettingsOptions): string[] {
   return platform !== undefined || readsKwargsCommand(airflowVersion)
     ? []
-    : [
-        `Airflow ${airflowVersion} does not support backend_kwargs_cmd: set backend_kwargs to the contents of the kwargs file instead`,
-      ]
+    : [`Airflow ${airflowVersion} does not read backend_kwargs_cmd: put the text of its file into backend_kwargs`]
 }
 
 export function transportWarnings(address: string): string[] {
@@ -377,6 +364,6 @@ export function transportWarnings(address: string): string[] {
   return protocol === 'https:' || isLoopbackHost(hostname)
     ? []
     : [
-        `Airflow would exchange credentials and secrets with ${host} in plaintext: configure a TLS certificate for Vault and use https`,
+        `Airflow would send its credentials to ${host} and get its secrets from there in clear: give Vault a certificate and use https`,
       ]
 }

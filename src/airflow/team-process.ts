@@ -1,50 +1,50 @@
-/** Builds the command and settings for an Airflow process that runs only one team's code. Pure. */
+/** How a process of Airflow is started so that it runs the code of one team alone. Pure. */
 import { type AirflowSetting, AirflowSettingsError } from './settings.ts'
 import { isAtLeast, parseVersion } from './versions.ts'
 
 export type ProcessKind = 'worker' | 'dag-processor' | 'triggerer'
 
 export interface TeamProcess {
-  /** The arguments for the `airflow` command. */
+  /** The arguments of `airflow`. */
   readonly command: readonly string[]
   readonly settings: readonly AirflowSetting[]
-  /** Describes the additional setup required to route the team's code to this process. */
+  /** What has to be true elsewhere, so that the team's code comes to this process. */
   readonly needs: string
 }
 
-/** @throws {AirflowSettingsError} if this Airflow version cannot run a separate process of this kind for each team. */
+/** @throws {AirflowSettingsError} if this Airflow has one such process for all teams. */
 export function teamProcess(kind: ProcessKind, team: string, airflowVersion: string): TeamProcess {
   const version = parseVersion(airflowVersion, 'airflow')
   if (kind === 'worker')
     return {
       command: ['celery', 'worker', '--queues', team],
       settings: [],
-      needs: `the team's tasks must set queue="${team}"`,
+      needs: `the team's tasks need queue="${team}"`,
     }
   if (kind === 'dag-processor') {
     if (isAtLeast(version, [3, 0, 0]))
       return {
         command: [kind, '--bundle-name', team],
         settings: [],
-        needs: `the team's DAGs must be in a bundle named ${team}`,
+        needs: `the team's DAGs need a bundle called ${team}`,
       }
     return {
-      // Use the DAG folder of Airflow's image. Unlike other commands, `dag-processor` does not expand DAGS_FOLDER.
+      // This is the folder of Airflow's image. Unlike other commands, this one does not replace the word DAGS_FOLDER.
       command: [kind, '--subdir', `/opt/airflow/dags/${team}`],
       settings: [{ section: 'scheduler', key: 'standalone_dag_processor', value: 'True' }],
       needs:
-        "the team's DAGs must be in the --subdir folder, and the scheduler must also set [scheduler] standalone_dag_processor",
+        "the team's DAGs need to be in that folder, and the scheduler needs [scheduler] standalone_dag_processor too",
     }
   }
   if (!isAtLeast(version, [3, 2, 0])) {
     throw new AirflowSettingsError(
       'airflowVersion',
-      `a separate triggerer per team requires Airflow 3.2. In Airflow ${airflowVersion}, each triggerer runs the deferred tasks of all teams: give it the central settings, and share the entries that those tasks need`,
+      `in Airflow ${airflowVersion} each triggerer runs the deferred tasks of all teams: give it the central settings, and share what those tasks need. Airflow 3.2 can have one for each team`,
     )
   }
   return {
     command: [kind, '--queues', team],
     settings: [{ section: 'triggerer', key: 'queues_enabled', value: 'True' }],
-    needs: "the team's workers must also set [triggerer] queues_enabled",
+    needs: "the team's workers need [triggerer] queues_enabled too",
   }
 }

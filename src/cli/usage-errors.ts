@@ -1,10 +1,10 @@
-/** Builds usage errors: what is wrong, what the user probably meant, and how to get help. */
+/** The errors for a wrong command line: what is wrong, what was probably meant, and where the help is. */
 import type { Command, CommanderError } from 'commander'
 import { nearestWord } from '../airflow/index.ts'
 import { CommandError, wrongCall } from '../base/findings/failure.ts'
 import { type CommandTree, commandsMeant, optionsMeant } from './suggestions.ts'
 
-/** Builds the error for an unknown subcommand of `command`. `words` starts with the unknown word. */
+/** `words` begins with the one that is not a subcommand of `command`. */
 export function unknownCommand(command: Command, words: readonly string[]): CommandError {
   const above = pathOf(command)
   const { commands = [] } = treeOf(command)
@@ -15,15 +15,15 @@ export function unknownCommand(command: Command, words: readonly string[]): Comm
 }
 
 /**
- * Rethrows a commander error in the style of `terminal/screen.ts`. The errors that signal help or version output are
- * rethrown unchanged, because commander has already printed that output.
+ * Turns commander's error into one in the style of `terminal/screen.ts`. Commander has already printed help and the
+ * version itself, so those errors are passed on.
  */
 export function refuse(error: CommanderError, command: Command, excessHint?: string): never {
   if (error.exitCode === 0 || error.code === 'commander.help') throw error
   if (error.code === 'commander.unknownCommand') throw unknownCommand(command, command.args)
   const [message = '', ...more] = error.message
     .replace(/^error: /, '')
-    // Remove the value of an unknown option, because it may be a secret.
+    // What follows the name of an unknown option may be a secret.
     .replace(/^(unknown option '[^=]*)=[^]*'/, "$1='")
     .replaceAll(/\. ([A-Z])/g, (_, letter: string) => `; ${letter.toLowerCase()}`)
     .replaceAll(/\.$/gm, '')
@@ -37,10 +37,7 @@ export function refuse(error: CommanderError, command: Command, excessHint?: str
   throw new CommandError('call-wrong', message, { hint: hints.join('\n'), status: 2, cause: error })
 }
 
-/**
- * Returns suggestions for a commander error. Commander itself only suggests similar spellings of an option, and nothing
- * for an invalid choice.
- */
+/** Commander suggests only the near spellings of an option, and nothing for a choice. */
 function meantIn(message: string, { options }: Command): string[] {
   const [, flag] = /^unknown option '([^=']*)/.exec(message) ?? []
   if (flag !== undefined)
@@ -60,11 +57,11 @@ function didYouMean(meant: readonly string[]): string[] {
 function helpHint(command: Command): string {
   const path = pathOf(command)
   return path.length === 0
-    ? 'run `plenum --help` to list the commands'
-    : `run \`plenum ${path.join(' ')} --help\` for usage`
+    ? '`plenum --help` lists the commands'
+    : `\`plenum ${path.join(' ')} --help\` shows the options`
 }
 
-/** Returns the command's path without `plenum`, such as `['airflow', 'config']`. */
+/** The words between `plenum` and the command's arguments. */
 function pathOf(command: Command): string[] {
   return command.parent === null ? [] : [...pathOf(command.parent), command.name()]
 }

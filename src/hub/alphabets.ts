@@ -16,20 +16,17 @@ const ALPHABETS: Readonly<Record<AlphabetName, string>> = {
   printable: PRINTABLE,
 }
 
-/** The minimum number of distinct characters in a custom alphabet. */
+/** The fewest different characters that an alphabet of one's own may have. */
 export const MIN_CHARACTERS: number = 10
 
-/**
- * Returns the distinct characters of a named or custom alphabet. Returns undefined if a custom alphabet is too short or
- * contains anything but visible ASCII.
- */
+/** The characters, each once; undefined when the text is neither a name nor an alphabet of enough visible ASCII. */
 export function alphabetOf(text: string): string | undefined {
   if (Object.hasOwn(ALPHABETS, text)) return ALPHABETS[text as AlphabetName]
   const characters = [...new Set(text)].join('')
   return characters.length >= MIN_CHARACTERS && /^[!-~]+$/.test(characters) ? characters : undefined
 }
 
-/** The default length and alphabet for `generate: {}`. */
+/** What `generate: {}` makes. */
 export const DEFAULT_RECIPE: { readonly length: number; readonly alphabet: string } = {
   length: 32,
   alphabet: ALPHANUMERIC,

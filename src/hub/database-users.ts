@@ -1,7 +1,7 @@
-/** Uses plenum.yaml alone to find the entries that may log in to a database as the same user. Pure. */
+/** What plenum.yaml alone says about which entries log in to a database as the same user. Pure. */
 import type { DeclaredEntry, Hub } from './hub.ts'
 
-/** The Airflow options that contain the URL of Airflow's own database. */
+/** Airflow's options that hold the URL of its own database. */
 export const DATABASE_OPTIONS: readonly string[] = [
   'database.sql_alchemy_conn',
   'database.sql_alchemy_conn_async',
@@ -9,10 +9,7 @@ export const DATABASE_OPTIONS: readonly string[] = [
   'celery.result_backend',
 ]
 
-/**
- * Checks whether `other`, a connection or Airflow's database URL, may use the same database user as `rotated`. If true,
- * only its stored value can rule that out.
- */
+/** Whether `other` is a connection or Airflow's database URL, and only its value can show that it has another user. */
 export function mayShareUser(hub: Hub, rotated: DeclaredEntry, other: DeclaredEntry): boolean {
   const { by, users = [] } = rotated.rotate ?? {}
   if (other === rotated || (by !== 'postgres' && by !== 'mysql')) return false

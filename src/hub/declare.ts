@@ -1,9 +1,9 @@
 /**
- * Adds `external: true` declarations to plenum.yaml for entries whose values exist only in Vault. Used by `plenum
- * import`. If a project has its own file, its entries are added there.
+ * Adds entries whose values only Vault has to the text of plenum.yaml, each as `external: true`. `plenum import` uses
+ * it. Entries of a project with a file of its own go into that file.
  *
- * Invariant: the edited files declare exactly what they did before, plus the additions. This is verified by parsing
- * them before they are returned. Entries that conflict with existing ones are skipped and listed in `left`.
+ * Invariant: the new texts declare what the old ones did, the additions, and nothing else. This is checked by parsing
+ * them before they are returned. Entries that cannot stand beside existing ones are left out and listed in `left`.
  */
 import { isSameJson, type Json } from '../base/sensitive/index.ts'
 import { type ParsedText, parseText, readDocument } from './document.ts'
@@ -12,7 +12,7 @@ import { isMapping, type Mapping } from './value.ts'
 import { type Branch, insertKeys, NotEditable } from './yaml-insert.ts'
 import { quotedText } from './yaml-quote.ts'
 
-/** An entry to declare. The id and project name must be valid. The id of a service secret is `<project>/<name>`. */
+/** `id` of a secret: `<project>/<name>`. Ids and projects are ones that a hub takes. */
 export type DeclaredAddition = Pick<DeclaredEntry, 'kind' | 'id' | 'project'> & {
   readonly sharedWith?: DeclaredEntry['sharedWith'] | undefined
 }
@@ -20,18 +20,18 @@ export type DeclaredAddition = Pick<DeclaredEntry, 'kind' | 'id' | 'project'> & 
 export interface DeclareOptions {
   /** The file's name, for messages. */
   readonly file: string
-  /** The hub settings to write if the file is new. */
+  /** What a new file says about its hub. */
   readonly hub: {
     readonly name: string
     readonly airflow: string
     readonly provider: string
-    /** True if the versions are guessed, because no source specifies them or the sources disagree. */
+    /** Whether the versions are a guess: no source names them, or the sources disagree. */
     readonly isGuess?: boolean
   }
   readonly entries: readonly DeclaredAddition[]
   /** The owner of each project, for projects that are not in the file yet. */
   readonly owners?: ReadonlyMap<string, string> | undefined
-  /** The files of projects that have their own, by project name. */
+  /** The projects that have a file of their own. */
   readonly projectFiles?: ReadonlyMap<string, ProjectText> | undefined
 }
 
@@ -43,15 +43,15 @@ export interface ProjectText {
 
 export interface Declaration {
   readonly text: string
-  /** The parsed form of `text`, reused from the verification. */
+  /** `text`, as it was parsed for the check. */
   readonly parsed: ParsedText
-  /** The new text of each changed project file, by path. */
+  /** The new texts of projects' own files, by path. Files without an addition are left out. */
   readonly projectTexts: ReadonlyMap<string, ParsedText>
-  /** The added entries, as `kind:id`. */
+  /** `kind:id`. */
   readonly added: readonly string[]
   /**
-   * The skipped entries, as `kind:id`. Each either differs only in case from an entry that has a value in the file, or
-   * has a path nested with another entry's.
+   * Entries that the file could not hold: they differ only in case from one that has a value in the file, or lie below
+   * another entry. `kind:id`.
    */
   readonly left: readonly string[]
 }
@@ -59,17 +59,17 @@ export interface Declaration {
 export class HubEditError extends Error {
   override readonly name = 'HubEditError'
   readonly code = 'hub-not-editable'
-  readonly hint = 'use --out to write the declarations to another file, then copy them over manually'
+  readonly hint = 'write the declarations to another file with --out, and copy them over by hand'
 
   constructor(file: string, why: string) {
-    super(`cannot add entries to ${file}: ${why}`)
+    super(`${file} cannot be extended in place: ${why}`)
   }
 }
 
 /**
- * Adds entries to `text`, the content of plenum.yaml, or creates a new file if `text` is undefined. The result is valid
- * if the text was valid and there is at least one entry.
- * @throws {HubEditError} if the entries cannot be inserted. Nothing is changed in that case.
+ * `text` is that of plenum.yaml; undefined makes a new file. When at least one entry is given and the text was valid,
+ * the result is valid.
+ * @throws {HubEditError} where the text has no place for additions. Nothing is lost: it is as it was.
  */
 export function declareEntries(text: string | undefined, options: DeclareOptions): Declaration {
   const base = text === undefined || isBlank(text) ? newHubText(text ?? '', options.hub) : text
@@ -99,14 +99,11 @@ function ownOf(project: string, { file, text }: ProjectText): OwnFile {
   return { file, text, plain: isBlank(text) ? {} : readPlain(parseText(text), file, project) }
 }
 
-/**
- * Inserts `branch` into `text` and verifies the result. `plain` is the parsed data of `text`. Pass `project` for a
- * project file.
- */
+/** `plain` is the data of the text. `project` is given for the project's own file. */
 function edit(text: string, plain: Mapping, branch: Branch, file: string, project?: string): ParsedText {
   const parsed = parseText(inserted(text, branch, file))
   if (isSameJson(readPlain(parsed, file, project), grafted(plain, branch))) return parsed
-  throw new HubEditError(file, 'its YAML layout cannot be edited automatically')
+  throw new HubEditError(file, 'its layout is one that additions do not fit into')
 }
 
 function inserted(text: string, branch: Branch, file: string): string {
@@ -120,7 +117,7 @@ function inserted(text: string, branch: Branch, file: string): string {
 
 function readPlain(text: ParsedText, file: string, project?: string): Mapping {
   const { plain, findings } = readDocument(file, text, project === undefined ? [] : ['projects', project])
-  if (findings.errors.length > 0 || !isMapping(plain)) throw new HubEditError(file, 'it could not be parsed')
+  if (findings.errors.length > 0 || !isMapping(plain)) throw new HubEditError(file, 'it cannot be read as it is')
   return plain
 }
 
@@ -137,7 +134,7 @@ function external(sharedWith: DeclaredAddition['sharedWith']): string {
 }
 
 interface Additions {
-  /** The additions, by project. */
+  /** By project. */
   readonly tree: Map<string, Branch>
   readonly added: readonly string[]
   readonly left: readonly string[]
@@ -171,21 +168,21 @@ function additions(before: Mapping, own: ReadonlyMap<string, OwnFile>, { entries
   return { tree: new Map([...tree].map(([project, sections]) => [project, inOrder(sections)])), added, left }
 }
 
-/** Sorts a project's sections into the standard order: owner, connections, variables, secrets. */
+/** Owner first, then connections, variables and secrets, as everywhere. */
 function inOrder<Value>(sections: ReadonlyMap<string, Value>): Map<string, Value> {
   const order = ['owner', ...Object.values(SECTIONS)]
   return new Map([...sections].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)))
 }
 
 /**
- * Tracks a hub's declared entries by `kind:id` and detects new entries that would collide with them (see
- * `rules/collisions.ts`).
+ * The entries that a hub declares, by `kind:id`. Tells which new ones could not stand beside them
+ * (`rules/collisions.ts`).
  */
 class Declarations {
   readonly #addresses = new Set<string>()
-  /** The non-external entries, in lower case. Only external entries may have ids that differ only in case. */
+  /** Entries to which plenum.yaml gives a value, in lower case. Only external ones may differ in case alone. */
   readonly #valued = new Set<string>()
-  /** The folders that contain at least one entry. */
+  /** Folders that some entry lies in. */
   readonly #above = new Set<string>()
 
   constructor(projects: Mapping) {
@@ -221,10 +218,7 @@ class Declarations {
   }
 }
 
-/**
- * Lower-cases an address for comparison. Service secrets stay case-sensitive, because they are not environment
- * variables.
- */
+/** Names of secrets may differ in case alone: they are no environment variables. */
 function caseless(address: string): string {
   return address.startsWith('secret:') ? address : address.toLowerCase()
 }
@@ -237,7 +231,7 @@ function foldersOf(address: string): string[] {
   return folders
 }
 
-/** Returns the data that the file must contain after `branch` is added. */
+/** The data that the text has to have after the additions. */
 function grafted(plain: Json | undefined, branch: Branch): Json {
   const mapping: Record<string, Json> = { ...(isMapping(plain) ? plain : {}) }
   for (const [key, value] of branch) {
@@ -252,7 +246,7 @@ function plainOf(written: string): Json {
   return /^["{]/.test(written) ? (parseText(written).document.toJS() as Json) : written
 }
 
-/** Checks whether the text contains only comments and blank lines. */
+/** Nothing in it but comments. */
 function isBlank(text: string): boolean {
   return text
     .replace(/^\uFEFF/, '')
@@ -260,26 +254,26 @@ function isBlank(text: string): boolean {
     .every((line) => /^\s*(?:#|$)/.test(line))
 }
 
-const GUESS = '# This is a guess. Check the versions with `airflow version` and `airflow providers list`.\n'
+const GUESS = '# This is a guess: `airflow version` and `airflow providers list` tell what is right.\n'
 
 function newHubText(above: string, { name, airflow, provider, isGuess = false }: DeclareOptions['hub']): string {
   const head = above === '' || above.endsWith('\n') ? above : `${above}\n`
-  return `${head}# The secrets of this hub: where they come from and who reads them. Run \`plenum plan\` to preview changes,
-# \`plenum apply\` to apply them, and \`plenum verify\` to check that Airflow can read every entry.
+  return `${head}# The secrets of this hub: where they come from, and who reads them. \`plenum plan\` shows what would change,
+# \`plenum apply\` does it, \`plenum verify\` reads everything as Airflow does.
 version: 1
 hub: ${quotedText(name)}
 
-# The versions of Airflow and apache-airflow-providers-hashicorp that read the secrets.
+# The Airflow that reads the secrets, and its apache-airflow-providers-hashicorp.
 ${isGuess ? GUESS : ''}airflow:
   version: ${JSON.stringify(airflow)}
   provider: ${JSON.stringify(provider)}
 
-# Each environment's Vault, selected with -e. \`embedded\` is the server that \`plenum up\` starts. For another Vault:
+# Where the hub lives; chosen with -e. \`embedded\` is the server that \`plenum up\` starts. For another Vault:
 #   prod: { vault: { address: https://vault.example.com:8200 } }
 environments:
   dev: { vault: embedded }
 
-# \`external: true\` means that the value is stored only in Vault. To specify its source here, declare the
+# \`external: true\`: Vault has the value and nothing else does. To let this file say where a value comes from, write
 # fields instead, for example  { conn_type: http, host: api.example.com, password: { env: API_PASSWORD } }
 projects: {}
 `

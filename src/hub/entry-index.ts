@@ -1,11 +1,10 @@
 /**
- * The index is a snapshot of a project's entries from the last `plenum apply`. It lets clients list entries without
- * reading values or making one request per entry, and includes data that only the CLI can compute. This module also
- * runs in the browser.
+ * The index: what `plenum apply` last saw of a project's entries, so that a list needs neither a value nor a request for
+ * each entry. It also has what only the command line can compute. This file also runs in the browser.
  *
- * The index is stored under the project's catalog as `{ "json": "…" }`, so the same policy rules cover it. Unlike the
- * catalog, it contains no text from plenum.yaml that could be a value. With `teams: apart` each team writes its own
- * index, so clients use only the rows for paths that they already know, and never act on a row.
+ * It is stored below the project's catalog, as `{ "json": "…" }`, so the same policy rules cover it. Unlike the catalog
+ * it has no text from plenum.yaml that could be a value. With teams apart a team writes its own, so a reader takes from
+ * it only rows for paths that it knows from elsewhere, and never acts on a row.
  */
 import { catalogFolder } from './catalog-format.ts'
 import type { ChangeRecord } from './change-records.ts'
@@ -13,65 +12,55 @@ import type { ConnectionSummary } from './connection-summary.ts'
 import type { DeclaredEntry, RotationRule } from './hub.ts'
 import type { LoginState } from './login-mark.ts'
 
-/** Used in place of a project name for data that belongs to no project. Project names never start with `_`. */
+/** Stands for a project's name where something belongs to none. No project's name begins with `_`. */
 export const WHOLE_HUB = '_hub'
 
-/**
- * One part of a project's index. A large index has several parts, which differ only in `entries`, `copies` and
- * `shared`. All times are Unix ms.
- */
+/** All times are Unix ms. A large project has several parts, which differ only in `entries`, `copies` and `shared`. */
 export interface EntryIndex {
   readonly format: 1
   /** Null for the entries that belong to no project. */
   readonly project: string | null
   readonly owner: string | null
   readonly at: number
-  /** The version of the project's change list just before the entries were read. */
+  /** The version of the project's change list before the entries were read. */
   readonly changesSeen: number
-  /** When `uses` was collected from the DAG code. Null if no apply has found any DAG code. */
+  /** When `uses` was taken from the DAG code. Null if no apply has found any. */
   readonly usesAt: number | null
-  /**
-   * The number of DAG code files that could not be read or parsed. If above 0 (the default), `uses` may be incomplete.
-   */
+  /** How many files of the DAG code could not be read or parsed, so that `uses` may lack something. Default 0. */
   readonly unreadFiles?: number | undefined
-  /**
-   * The lookups whose entire id is computed at run time, and which could therefore refer to any entry of their kind.
-   */
+  /** The lookups whose whole id is only known at run time, and which may be for any entry of their kind. */
   readonly computed?: Readonly<Partial<Record<'connection' | 'variable', ComputedUses | undefined>>> | undefined
   /**
-   * The ids that `plenum uses` reports as missing. `ids` may be truncated. Only the `WHOLE_HUB` index has this field,
-   * because a team must not see other teams' ids.
+   * What `plenum uses` calls missing. `ids` may be cut short. Only the index of `WHOLE_HUB` has it, because a team must
+   * not learn the ids of others.
    */
   readonly missing?: { readonly count: number; readonly ids: readonly IndexedNeed[] } | undefined
   readonly parts: number
   readonly entries: readonly IndexedEntry[]
-  /** The paths of the copies of shared entries in the project's folders. */
+  /** The paths in the project's folders that hold copies of shared entries. */
   readonly copies: readonly string[]
-  /** The entries that other projects share with this project. Default: none. */
+  /** What other projects share with this one. Default: nothing. */
   readonly shared?: readonly SharedEntry[] | undefined
 }
 
-/**
- * An entry that another project shares. `path` is the path that this project's tasks read. `newest` is absent if no
- * version was seen.
- */
+/** `path` is the one that the project's tasks read. Here a missing `newest` means that it was not seen. */
 export interface SharedEntry extends Pick<IndexedEntry, 'kind' | 'id' | 'path' | 'newest'> {
   readonly sharedBy: string
-  /** When `newest` was last checked. A team's pipeline is not allowed to check it, and keeps the previous row. */
+  /** When `newest` was seen. A team's pipeline may not look, and keeps the earlier row. */
   readonly checkedAt: number
 }
 
-/** The index row of a declared or undeclared entry. Entries that the index's publisher could not see have no row. */
+/** Declared or not. An entry that the publisher could not see has no row. */
 export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'> {
-  /** The newest version. Absent if the entry has never had a value in Vault. */
+  /** Missing if Vault has never had a value. */
   readonly newest?: IndexedVersion | undefined
-  /** The copies that are missing, differ from `newest` or were written by someone else. Absent if not checked. */
+  /** The copies that are missing, differ from `newest` or were written by someone else. Missing if not checked. */
   readonly staleCopies?: readonly string[] | undefined
   readonly rotation?: IndexedRotation | undefined
   readonly uses?: readonly IndexedUse[] | undefined
-  /** The totals, set only if `uses` was truncated. `possibleDags` counts the DAGs whose uses all have `isPossible`. */
+  /** Only if `uses` was cut short. `possibleDags` counts the DAGs that have only uses with `isPossible`. */
   readonly useTotals?: { readonly uses: number; readonly dags: number; readonly possibleDags: number } | undefined
-  /** True if `plenum uses` would report the id as missing if the entry had no value. */
+  /** Without its value, `plenum uses` would call the id missing. */
   readonly isNeeded?: true | undefined
 }
 
@@ -79,7 +68,7 @@ export type IndexedNeed = Pick<IndexedEntry, 'kind' | 'id' | 'uses' | 'useTotals
 
 export interface ComputedUses {
   readonly count: number
-  /** The first few uses. Empty in a team's index under team isolation. */
+  /** The first few. None in the index of a team that is isolated from the others. */
   readonly uses: readonly IndexedUse[]
 }
 
@@ -87,21 +76,21 @@ export interface IndexedVersion {
   readonly version: number
   readonly at: number
   readonly state: 'there' | 'deleted' | 'destroyed'
-  /** When `delete_version_after` deletes this version. After that time, `state` is out of date. */
+  /** When `delete_version_after` deletes it. From then on `state` is out of date. */
   readonly expiresAt?: number | undefined
   /** The name that Vault recorded for the writer. */
   readonly by?: string | undefined
-  /** The change record. `fields` is omitted for version 1 and in the origin. */
+  /** Without the `fields` of version 1 and of an origin. */
   readonly record?: ChangeRecord | undefined
-  /** True if the `plenum-version` metadata key refers to this version. */
+  /** Whether the mark `plenum-version` names this version. */
   readonly isMarked: boolean
   readonly connection?: ConnectionSummary | undefined
-  /** The reason why Airflow cannot use this version. Null if it is usable, and absent if it was not checked. */
+  /** Why Airflow cannot use it. Null if it can, and missing if that was not checked. */
   readonly loss?: string | null | undefined
 }
 
 export interface IndexedRotation extends Pick<RotationRule, 'by' | 'field' | 'everyMs'> {
-  /** The rotation state. Absent if none of the tokens that published the index could read the rotation records. */
+  /** Missing if no token that published this may read the records of rotation. */
   readonly state?: RotationState | undefined
 }
 
@@ -109,7 +98,7 @@ export interface RotationState {
   readonly checkedAt: number
   readonly rotatedAt: number | null
   readonly dueAt: number | null
-  /** The next step of an unfinished rotation. */
+  /** What an unfinished rotation does next. */
   readonly stage: string | null
   readonly isStopped: boolean
   readonly login: LoginState | null
@@ -119,24 +108,24 @@ export interface IndexedUse {
   /** Relative to the hub's folder. */
   readonly file: string
   readonly line: number
-  /** The DAGs that include the file. Empty if none are known. */
+  /** Empty if no DAG is known to include the file. */
   readonly dags: readonly string[]
-  /** True if the id is built at run time and may match this entry. */
+  /** The id is built at run time, and may be this one. */
   readonly isPossible?: true
 }
 
-/** Returns the path of one part of an index, relative to the mount. Parts are numbered from 1. */
+/** Below the mount. Parts count from 1. */
 export function indexPath(hub: string, vaultName: string, part = 1): string {
   return `${catalogFolder(hub)}/${vaultName}/index${part === 1 ? '' : `/${part}`}`
 }
 
 /**
- * Lists the entries that commands and the web UI have changed, so that clients know which index rows to refresh. The
- * list may be incomplete: it misses changes by other programs and writes that fail halfway.
+ * The entries that commands and the web UI have changed, so that a reader of the index knows which rows to request again.
+ * It is only a hint: other programs, and writes that fail halfway, leave no trace in it.
  */
 export interface ChangeList {
   readonly format: 1
-  /** The changed paths, newest first. `since` is the version of this list that added the path. */
+  /** Newest first. `since` is the version of this list that added the path. */
   readonly changed: readonly { readonly path: string; readonly since: number }[]
 }
 
@@ -146,7 +135,7 @@ export function changeListPath(hub: string, vaultName: string): string {
   return `${catalogFolder(hub)}/${vaultName}/changes`
 }
 
-/** Checks whether a name in the catalog folder is an index or change list rather than part of a catalog. */
+/** Whether a name below the folder of catalogs is one of these records, and no part of a catalog. */
 export function isIndexName(name: string): boolean {
   return name.startsWith(`${WHOLE_HUB}/`) || /^[^_/][^/]*\/(?:index(?:\/\d+)?|changes)$/.test(name)
 }

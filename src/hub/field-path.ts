@@ -1,8 +1,7 @@
 /**
- * Converts between key lists and dotted field names such as `password`, `extra.read_only` and
- * `extra.bootstrap\.servers`.
+ * Field names of an entry as one text: `password`, `extra.read_only`, `extra.bootstrap\.servers`.
  *
- * Invariant: splitting reverses joining, whatever characters the keys contain.
+ * Invariant: joining and splitting are each other's inverse, whatever characters the keys have.
  */
 
 export function joinFieldPath(keys: readonly string[]): string {

@@ -1,25 +1,25 @@
 /**
- * The types of a hub as returned by `loadHub`, with defaults applied and absolute paths. The form that users write is
- * `WrittenHub` (`written.ts`), which is not used after loading.
+ * The types of a hub as the program uses it after `loadHub`: defaults are filled in, paths are absolute. The form in
+ * which people write it is `WrittenHub` (`written.ts`); nothing after `loadHub` looks at that again.
  */
 import type { AgentRule } from './agent-schema.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import type { FileForm } from './file-text.ts'
 
-/** The source of a value. Literals are never secret, because validation rejects a literal in a secret field. */
+/** Where a value comes from. A literal is not secret: rules refuse literals where a secret belongs. */
 export type Reference =
   | { readonly kind: 'literal'; readonly value: Json }
-  /** An environment variable, looked up in the process environment and then in the hub's `env_files` in order. */
+  /** Process environment first, then the hub's `env_files` in order. */
   | { readonly kind: 'env'; readonly name: string }
-  /** A file, with its absolute path and decoding options. */
+  /** Absolute path, and how its bytes become text. */
   | ({ readonly kind: 'file'; readonly path: string } & FileForm)
   /**
-   * A random value, generated once if Vault has no value for the field. `alphabet` contains no duplicate characters.
+   * A random value, made when Vault has none for the field, and kept ever after. `alphabet` has each character once.
    */
   | { readonly kind: 'generate'; readonly length: number; readonly alphabet: string }
-  /** A value that is prompted for once, if Vault has no value for the field. */
+  /** Asked on the terminal when the field is absent in Vault; kept ever after. */
   | { readonly kind: 'prompt'; readonly question: string }
-  /** A field of another KV v2 entry in the same Vault. `path` is relative to the mount. */
+  /** Another KV v2 entry of the same Vault: mount-relative path and field. */
   | { readonly kind: 'vault'; readonly path: string; readonly field: string }
 
 /** Where a declaration is written, for messages. Line and column start at 1. */
@@ -30,35 +30,32 @@ export interface Position {
 }
 
 /**
- * An entry's references by dotted field name (`password`, `extra.read_only`, `value`). A dot inside a key is escaped as
- * `\.`. A connection may have a `uri` field instead of the other fields.
+ * The fields of an entry: from the dotted path (`password`, `extra.read_only`, `value`) to the reference. A dot inside
+ * of a key is written `\.`. A connection may have a field `uri` in place of the others.
  */
 export type Fields = ReadonlyMap<string, Reference>
 
 /** One KV v2 entry that the hub declares. */
 export interface DeclaredEntry {
   readonly kind: 'connection' | 'variable' | 'secret'
-  /** The conn_id, the variable key, or `<project>/<name>` for a service secret. */
+  /** conn_id, variable key, or `<project>/<name>` for a project secret. */
   readonly id: string
   readonly project: string
-  /** The path relative to the mount, without `data/`: `airflow/connections/project_trading_ibkr`. */
+  /** Below the mount, without `data/`: `airflow/connections/project_trading_ibkr`. */
   readonly path: string
-  /** Additional paths that Plenum keeps in sync with `path`, for clients that cannot read `path`. Default: none. */
+  /** Further paths that Plenum keeps equal to `path`, for readers that cannot reach it. Default: none. */
   readonly copies?: readonly string[] | undefined
-  /** The other projects whose tasks may read the entry under team isolation. Default: none. */
+  /** The other projects whose tasks may read it where teams are apart. Default: none. */
   readonly sharedWith?: SharedWith
-  /**
-   * True if the value is set outside plenum.yaml. The entry must exist, Plenum never modifies it, and `fields` is
-   * empty.
-   */
+  /** `external`: someone else writes it. It must exist; Plenum never touches it and `fields` is empty. */
   readonly external: boolean
   readonly fields: Fields
-  /** How the entry's value is rotated. Default: no rotation. */
+  /** How its value is replaced. Default: it is not. */
   readonly rotate?: RotationRule
-  /** True if `airflow.options` maps `core.fernet_key` to this entry. Airflow reads its `value` field. */
+  /** Whether `airflow.options` names it as `core.fernet_key`. Airflow reads its field `value`. */
   readonly isFernetKey?: true
   readonly at: Position
-  /** The current environment's override of this entry, if any. It is already applied to `fields`. */
+  /** What the overrides of the hub's environment say about it. `fields` has the result. Default: nothing. */
   readonly override?: Override
 }
 
@@ -66,15 +63,15 @@ export interface Override {
   readonly environment: string
   readonly at: Position
   /**
-   * The fields and `extra` keys that the override sets or removes, each mapped to whether the project also declares it.
-   * Undefined if the override replaces the whole entry.
+   * The fields and keys of `extra` that it sets or takes away, each with whether the project declares it too. Undefined:
+   * it is the whole entry.
    */
   readonly parts?: ReadonlyMap<string, boolean> | undefined
-  /** True if only the override declares the entry, and the project does not. */
+  /** The project does not declare the entry. */
   readonly isOnlyHere: boolean
 }
 
-/** A location in a YAML file: the file's absolute path and the key path to a value. */
+/** The absolute path of a file, and the keys from its top to a value. */
 export interface WrittenPlace {
   readonly file: string
   readonly keys: readonly string[]
@@ -85,29 +82,23 @@ export type SharedWith = 'all' | readonly string[]
 export interface Project {
   readonly name: string
   readonly owner: string | undefined
-  /** The absolute path of the project file. Absent if the project is declared in plenum.yaml. */
+  /** The absolute path of the project's own file. Not there when it stands in plenum.yaml. */
   readonly file?: string
-  /**
-   * The name used for the project's folders, roles and credentials. It stays the same when the project is renamed.
-   * Default: `name`.
-   */
+  /** The name of its folders, roles and credentials, which a renamed project keeps. Default: `name`. */
   readonly vaultName?: string
-  /** The sources that the project's references may use. Default: no allow list. */
+  /** All that its references may name. Default: no list. */
   readonly allow?: AllowList
 }
 
-/**
- * The allowed sources as patterns, in which `*` matches any characters within a name. A path also covers everything
- * under it.
- */
+/** Patterns in which `*` matches any characters of a name. A path also covers everything below it. */
 export interface AllowList {
   readonly env: readonly string[]
-  /** File patterns as written in plenum.yaml: absolute, or relative to the hub's folder. */
+  /** As written: absolute, or relative to the hub's folder. */
   readonly files: readonly string[]
   readonly vault: readonly string[]
 }
 
-/** A reference that is not allowed or has no usable value. */
+/** A reference that is refused, or has no usable value. */
 export interface BrokenReference {
   readonly entry: DeclaredEntry
   readonly field: string
@@ -119,9 +110,9 @@ export type VaultTarget =
   | {
       readonly kind: 'embedded'
       readonly agent?: AgentRule | undefined
-      /** True if Airflow runs in containers, which mount a credential folder. */
+      /** Airflow runs in containers, which mount a folder of credentials. */
       readonly containers?: boolean | undefined
-      /** An additional, non-loopback address at which containers reach the server: `172.17.0.1:8200`. */
+      /** A second address, beside loopback, at which containers reach the server: `172.17.0.1:8200`. */
       readonly listen?: string | undefined
     }
   | {
@@ -129,27 +120,24 @@ export type VaultTarget =
       readonly agent?: AgentRule | undefined
       readonly containers?: boolean | undefined
       readonly address: string
-      /** The addresses of the cluster's other nodes. */
+      /** Addresses of further nodes of its cluster. */
       readonly otherAddresses: readonly string[]
-      /** The address that Airflow uses instead of `address`. */
+      /** What Airflow is given in place of `address`. */
       readonly airflowAddress: string | undefined
-      /**
-       * The parent of the credential folders on Airflow's machines. If undefined, Airflow reads them from the path that
-       * Plenum writes them to.
-       */
+      /** The parent of the roles' folders on Airflow's machines. Undefined: Airflow reads them where Plenum writes them. */
       readonly airflowCredentialsDir?: string | undefined
       readonly namespace: string | undefined
       readonly caCert: string | undefined
       readonly clientCert: string | undefined
       readonly clientKey: string | undefined
       readonly auth: VaultAuth
-      /** True if only the Vault administrator may write mounts, policies and roles. */
+      /** Only Vault's administrator writes mounts, policies and roles. */
       readonly confined?: boolean | undefined
-      /** How Airflow logs in to this Vault. Default: AppRole, with a secret ID that Plenum issues. */
+      /** How Airflow logs in there. Undefined: with AppRole, and a secret_id that Plenum issues. */
       readonly airflowAuth?: PlatformLogin | undefined
-      /** How each project's workers log in under team isolation. Projects that are not listed use AppRole. */
+      /** How the workers of each project log in where teams are apart. Those not named use AppRole. */
       readonly teamAuth?: ReadonlyMap<string, PlatformLogin> | undefined
-      /** The hub-wide and team pipelines that log in with their CI system's token. */
+      /** The pipelines that sign in with their own token: that of the whole hub, and those of teams. */
       readonly pipelines?: readonly DeclaredPipeline[] | undefined
     }
 
@@ -158,12 +146,12 @@ export interface Pipeline {
   readonly system: 'github' | 'gitlab'
   readonly repository: string
   readonly branch: string
-  /** The mount path of the JWT auth method, under `auth/`. Default: the value of `system`. */
+  /** The JWT method, below `auth/`. Default: `system`. */
   readonly mount?: string | undefined
   readonly claims?: Readonly<Record<string, string>> | undefined
 }
 
-/** The environment and project that a pipeline applies. Without a project, it applies the whole hub. */
+/** What one pipeline applies. Without a project it is the whole hub. */
 export interface PipelineScope {
   readonly environment: string
   readonly project?: string | undefined
@@ -172,15 +160,15 @@ export interface PipelineScope {
 export type DeclaredPipeline = Pipeline & PipelineScope
 
 export type VaultAuth =
-  /** Uses VAULT_TOKEN, falling back to `~/.vault-token`, like the Vault CLI. */
+  /** VAULT_TOKEN, else `~/.vault-token`, as the Vault CLI does. */
   | { readonly kind: 'ambient' }
   | { readonly kind: 'token'; readonly token: Reference }
   | { readonly kind: 'approle'; readonly mount: string; readonly roleId: Reference; readonly secretId: Reference }
 
 /**
- * Settings for a client that logs in with its platform identity, so that no credential needs to be issued or stored.
- * `mount` is the path of the auth method under `auth/`. `tokenFile` is the file on the client's machine in which the
- * platform keeps a fresh token.
+ * How a reader of secrets logs in with the identity that its platform gives it, so that no credential is issued or
+ * stored for it. `mount` is the path of the auth method below `auth/`. The platform keeps a fresh token in `tokenFile`,
+ * a path on the reader's machine.
  */
 export type PlatformLogin =
   | {
@@ -196,7 +184,7 @@ export type PlatformLogin =
       readonly mount: string
       readonly tokenFile: string
       readonly audience: string
-      /** The allowed values of each token claim. The subject is the `sub` claim. */
+      /** The values that each claim of the token may have. The subject is the claim `sub`. */
       readonly claims: ReadonlyMap<string, readonly string[]>
     }
 
@@ -206,18 +194,18 @@ export interface Hub {
   readonly file: string
   readonly folder: string
   readonly airflow: {
-    /** The Airflow version, such as `3.3`. */
+    /** `3.3` */
     readonly version: string
     /** Version of apache-airflow-providers-hashicorp: `4.8` */
     readonly provider: string
     /**
-     * The Airflow configuration options that are read from Vault. Maps an option name (`core.fernet_key`) to the id of
-     * the service secret whose `value` field contains the option's value.
+     * The options of Airflow itself that it reads from Vault: from the option's name (`core.fernet_key`) to the id of
+     * the secret that holds it in its field `value`.
      */
     readonly options: ReadonlyMap<string, string>
-    /** Whether the hub has a role and settings for the web UI inside Airflow. Default: false. */
+    /** Whether the hub has a role and settings for the page inside Airflow. Default false. */
     readonly page?: boolean | undefined
-    /** The URL of Plenum's web UI, which the page inside Airflow links to. */
+    /** The address of the web UI, for that page's links. */
     readonly uiUrl?: string | undefined
   }
   readonly vault: {
@@ -226,48 +214,39 @@ export interface Hub {
     readonly variables: string
     readonly projects: string
   }
-  /**
-   * The team isolation mode, which gives each team its own folders and role (see `layout.ts`). By default all teams
-   * share them.
-   */
+  /** Whether each team has folders and a role of its own; `layout.ts` has the paths. Default: all share one. */
   readonly teams?: 'moving' | 'apart' | undefined
-  /** The name of the hub's embedded store in the user's data folder. By default the store is in `.plenum`. */
+  /** The name of its embedded store in the user's data folder. Default: the store is in `.plenum`. */
   readonly store?: string | undefined
-  /** The absolute paths of the env files. */
+  /** Absolute paths. */
   readonly envFiles: readonly string[]
   /** The `env_files` that only other environments read. Default: none. */
   readonly otherEnvFiles?: readonly string[]
   readonly environments: ReadonlyMap<string, VaultTarget>
-  /** The location of the overrides of each environment that has overrides or its own `env_files`. Default: none. */
+  /** Where the overrides stand, for each environment that has some or has its own `env_files`. Default: none has. */
   readonly overrides?: ReadonlyMap<string, WrittenPlace>
   readonly projects: readonly Project[]
   readonly entries: readonly DeclaredEntry[]
-  /** The entries that the current environment's overrides exclude, as `kind:id`. Default: none. */
+  /** The entries that the overrides of its environment take away, as `kind:id`. Default: none. */
   readonly leftOut?: ReadonlySet<string>
-  /**
-   * The project that the hub was loaded for in `alone` mode, in which other projects' entries are missing. Undefined if
-   * the hub is complete.
-   */
+  /** The hub was loaded for this project `alone`, and lacks entries of others. Default: it has all. */
   readonly onlyFor?: string | undefined
-  /**
-   * The broken references of a hub loaded in `by-project` mode. A plan skips the projects that contain them. Default:
-   * none.
-   */
+  /** In a hub that was loaded `by-project`: the references for which a plan leaves their projects out. Default: none. */
   readonly broken?: readonly BrokenReference[]
 }
 
-/** An error or warning about plenum.yaml. An error prevents the hub from loading, while a warning is only displayed. */
+/** An error or a warning about plenum.yaml. With an error there is no `Hub`; a warning is only shown. */
 export interface HubMessage {
   readonly severity: 'error' | 'warning'
-  /** A stable code, documented in docs/errors.md, such as `hub-unknown-key` or `hub-clear-secret`. */
+  /** Stable, documented in docs/errors.md: `hub-unknown-key`, `hub-clear-secret`, ... */
   readonly code: string
   readonly at: Position
   /**
-   * The dotted path within the hub, such as `projects.trading.connections.x.password`. It is the same whether or not
-   * the project has its own file.
+   * Dotted path in the hub: `projects.trading.connections.x.password`. It is the same when the project has a file of
+   * its own.
    */
   readonly path: string
-  /** Describes the problem. `hint` says how to fix it. */
+  /** What is wrong; then, in `hint`, what to write instead. */
   readonly text: string
   readonly hint: string | undefined
 }
@@ -277,10 +256,8 @@ export type HubResult =
   | { readonly kind: 'errors'; readonly errors: readonly HubMessage[]; readonly warnings: readonly HubMessage[] }
 
 /**
- * A field after its reference is resolved.
- * - `value`: the resolved value.
- * - `keep`: keep the value in Vault, or create one as `make` specifies if there is none.
- * - `vault`: copy the value from a field of another entry.
+ * A field whose reference was followed. `value`: the value itself. `keep`: the value that Vault has, or a new one, made
+ * as `make` says, when Vault has none. `vault`: to be copied from this field of another entry.
  */
 export type ResolvedField =
   | { readonly kind: 'value'; readonly value: Sensitive<Json> }
@@ -289,15 +266,12 @@ export type ResolvedField =
 
 export interface RotationRule {
   readonly by: 'postgres' | 'mysql' | 'generate' | 'command' | 'hand'
-  /** The rotation interval. If undefined, the entry is rotated only on request. */
+  /** Undefined: only when somebody asks for it. */
   readonly everyMs: number | undefined
-  /** The minimum time for which the old value stays valid after the new one is stored in Vault. */
+  /** The old value stays valid at least so long after Vault has the new one. */
   readonly graceMs: number
   readonly field: string
-  /**
-   * The id of the connection used to change the passwords of `users`. If undefined, the database user changes its own
-   * password.
-   */
+  /** The id of the connection that changes the passwords of `users`. Undefined: the user changes its own. */
   readonly admin: string | undefined
   readonly users: readonly string[]
   readonly command: readonly string[]

@@ -1,8 +1,8 @@
 /**
- * The policy rules needed to keep indexes and change lists up to date. Pure.
+ * The policy rules that keep the indexes and change lists current. Pure.
  *
- * Invariant: these rules grant no access to entries, and everything works without them. A policy that differs only in
- * these rules therefore never blocks an apply.
+ * Invariant: none of them reaches an entry, and everything works without them. So a policy that differs only in these rules
+ * never blocks an apply.
  */
 import { changeListPath, indexPath, WHOLE_HUB } from './entry-index.ts'
 import type { Hub } from './hub.ts'
@@ -12,7 +12,7 @@ import type { PolicyRule } from './policy-text.ts'
 const why = "keep the web UI's index current"
 const capabilities = ['create', 'read', 'update'] as const
 
-/** Returns the rules for a project's change list, or for all of the hub's change lists if `project` is omitted. */
+/** Without `project`, for all change lists of the hub. */
 export function changeListRules(hub: Hub, project?: string): PolicyRule[] {
   const names =
     project === undefined
@@ -25,17 +25,14 @@ export function changeListRules(hub: Hub, project?: string): PolicyRule[] {
   }))
 }
 
-/** Returns the rules for a project's index and change list. */
+/** For the project's index and its change list. */
 export function indexRules(hub: Hub, project: string): PolicyRule[] {
   const first = `${hub.vault.mount}/data/${indexPath(hub.name, vaultNameOf(hub, project))}`
   const parts = [{ exact: first }, { below: first }].map((path) => ({ path, capabilities, why }))
   return [...parts, ...changeListRules(hub, project)]
 }
 
-/**
- * Returns the rule for reading rotation records. They contain only dates and stages, and secret values are stored in
- * another folder.
- */
+/** The records have dates and stages. The values of a rotation are in another folder. */
 export function rotationDatesRule(hub: Hub): PolicyRule {
   return { path: { below: `${hub.vault.mount}/data/${ownFolder(hub)}/rotation/records` }, capabilities: ['read'], why }
 }

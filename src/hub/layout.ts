@@ -1,34 +1,31 @@
 /**
- * Computes the Vault path of each entry. Paths are relative to the mount and omit `data/`, which Vault clients add.
- * They match exactly what Airflow's backend builds: `<connections>/<conn_id>`, without normalization or encoding.
+ * The Vault path of each Airflow object. Paths are relative to the mount and have no `data/`, which Vault's clients
+ * add. They are exactly what Airflow's backend builds: `<connections>/<conn_id>`, nothing cleaned, nothing encoded.
  *
- * | `teams`  | original                       | copies                                             |
- * |----------|--------------------------------|----------------------------------------------------|
- * | together | `<connections>/<id>`           | none                                               |
- * | moving   | `<connections>/<id>`           | in its owner's folder, and wherever it is shared   |
- * | apart    | `<connections>/<project>/<id>` | wherever it is shared                              |
+ * | `teams`  | the original                   | its copies                                       |
+ * |----------|--------------------------------|--------------------------------------------------|
+ * | together | `<connections>/<id>`           | none                                             |
+ * | moving   | `<connections>/<id>`           | in its owner's folder, and wherever it is shared |
+ * | apart    | `<connections>/<project>/<id>` | wherever it is shared                            |
  *
- * Sharing creates copies and never moves the original. A client is configured only with folders that it can read in
- * full, because the backend stops at the first 403.
+ * Sharing makes copies and never moves the original. A reader lists only folders that it may read whole, because the
+ * backend gives up at the first 403.
  */
 import { takesPathLists } from '../airflow/index.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
 
-/** The name of the folder, next to the team folders, that every Airflow process may read. */
+/** The folder beside those of the teams that every process of Airflow may read. */
 export const SHARED = 'shared'
 
 export type ObjectKind = 'connection' | 'variable'
 export const OBJECT_KINDS: readonly ObjectKind[] = ['connection', 'variable']
 
-/** The hub settings that determine Vault paths. */
+/** What decides the paths. */
 export type Layout = Pick<Hub, 'vault' | 'teams' | 'projects' | 'airflow'>
 
 export type EntryPaths = Pick<DeclaredEntry, 'path' | 'copies'>
 
-/**
- * Returns the folder for connections or variables. `team` is a project's Vault name or `shared`. If it is omitted,
- * returns the common folder that contains the team folders.
- */
+/** `team` is a project's name in Vault, or `shared`. Without it this is the common folder, which holds the others. */
 export function objectFolder(vault: Hub['vault'], kind: ObjectKind, team?: string): string {
   const common = kind === 'connection' ? vault.connections : vault.variables
   return team === undefined ? common : `${common}/${team}`
@@ -51,15 +48,12 @@ export function pathsOfObject(
   return hub.teams === 'apart' ? { path: at(own), copies } : { path: at(), copies: [at(own), ...copies] }
 }
 
-/**
- * Returns the folders for an entry that is shared with all teams. If the provider supports only one lookup path, every
- * team's folder needs a copy.
- */
+/** A provider that takes one path needs a copy in the folder of each team. */
 function foldersForAll(hub: Layout): string[] {
   return takesPathLists(hub.airflow.provider) ? [SHARED] : teamFolders(hub)
 }
 
-/** Returns the names of the team folders, including `shared`. */
+/** The names of all folders inside the common one. */
 export function teamFolders({ teams, projects }: Layout): string[] {
   return teams === undefined ? [] : [SHARED, ...projects.map(({ name, vaultName = name }) => vaultName)]
 }
@@ -71,45 +65,39 @@ export function vaultNameOf(
   return projects.find(({ name }) => name === project)?.vaultName ?? project
 }
 
-/** Returns the name of the declared project whose name or Vault name is `known`. */
+/** The declared project that has this name, now or in Vault. */
 export function projectNamed({ projects }: Pick<Hub, 'projects'>, known: string | undefined): string | undefined {
   return projects.find(({ name, vaultName = name }) => known === name || known === vaultName)?.name
 }
 
 /**
- * Returns the lookup key of an Airflow option that is stored in the service secret `<project>/<name>`. Airflow reads
- * `<config_path>/<key>`, where `config_path` is the projects folder.
+ * The key of one of Airflow's own options, which the secret `<project>/<name>` holds. Airflow looks at
+ * `<config_path>/<key>`, and its `config_path` is the folder of the projects.
  */
 export function optionKey(hub: Layout, secret: string): string {
   return secret.replace(/^[^/]+/, (project) => vaultNameOf(hub, project))
 }
 
-/** Returns the folder for Plenum's own data, such as sync's key and the undo records of `import --finish`. */
+/** The folder of Plenum's own data: the key of sync, and what `import --finish` can put back. */
 export function ownFolder(hub: Pick<Hub, 'name'>): string {
   return `${OWN_ROOT}/${hub.name}`
 }
 
-/** Returns the path of the record of a confined hub's unfinished revocations. */
+/** The record of the revocations that a confined hub has not finished. */
 export function pendingRevocationsPath(hub: Pick<Hub, 'name'>): string {
   return `${ownFolder(hub)}/pending-revocations`
 }
 
 export const OWN_ROOT = 'plenum'
 
-/**
- * Digests of revoked values are stored separately for Airflow's entries and for service secrets, because different
- * clients read them.
- */
+/** The digests of revoked values are stored apart for what Airflow reads and for service secrets, as their readers differ. */
 export const REVOKED_KINDS = ['airflow', 'secrets'] as const
 
 export function revokedFolder(hub: Pick<Hub, 'name'>, kind: (typeof REVOKED_KINDS)[number]): string {
   return `${ownFolder(hub)}/revoked/${kind}`
 }
 
-/**
- * Returns the path of a project's digests of revoked values. Entries without a project use `_`, which is not a valid
- * project name.
- */
+/** `_` stands for no project, and is not a valid name of one. */
 export function revokedPath(
   hub: Pick<Hub, 'name' | 'projects'>,
   { kind, project = '_' }: { readonly kind: DeclaredEntry['kind']; readonly project?: string | undefined },
@@ -117,15 +105,12 @@ export function revokedPath(
   return `${revokedFolder(hub, kind === 'secret' ? 'secrets' : 'airflow')}/${vaultNameOf(hub, project)}`
 }
 
-/** Returns the folder of a project's service secrets. */
+/** The folder with the secrets of a project's own services. */
 export function projectFolder(hub: Layout, project: string): string {
   return `${hub.vault.projects}/${vaultNameOf(hub, project)}`
 }
 
-/**
- * Returns the folders that contain a project's original entries. Unless the hub has `teams: apart`, all projects use
- * the same connection and variable folders.
- */
+/** The folders that hold a project's originals. Until teams are apart, the first two are common to all. */
 export function foldersOfProject(hub: Layout, project: string): string[] {
   const team = hub.teams === 'apart' ? vaultNameOf(hub, project) : undefined
   return [...OBJECT_KINDS.map((kind) => objectFolder(hub.vault, kind, team)), projectFolder(hub, project)]

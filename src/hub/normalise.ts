@@ -1,9 +1,9 @@
 /**
- * Converts the user-written form of plenum.yaml (`WrittenHub`) into a `Hub`. Paths become absolute, and each field
- * becomes a reference keyed by its dotted name.
+ * Turns plenum.yaml as it is written (`WrittenHub`) into a `Hub`: paths become absolute, and every field becomes a
+ * reference under its dotted name.
  *
- * The resulting draft also records the location of each field, for validation messages. Invalid values, such as a
- * malformed reference in `extra`, are reported here and omitted from the draft.
+ * The draft also remembers where each field is written, so that the rules can point at it. Values that cannot be what
+ * they seem to be (a malformed reference in `extra`) are reported here and left out of the draft.
  */
 import { dirname, resolve } from 'node:path'
 import { normalizeConnType } from '../airflow/index.ts'
@@ -42,8 +42,8 @@ export interface DraftField {
   readonly reference: Reference
   readonly path: DocPath
   /**
-   * The literal as written (for a variable, before JSON encoding), which the rules scan for secrets. Undefined for a
-   * reference, and for `{ literal: … }`, which declares that the value is not secret.
+   * A literal as it is written: a variable's is not JSON text yet. The rules look for secrets in it. Undefined for a
+   * reference, and for `{ literal: … }`, whose author has decided that it is no secret.
    */
   readonly literal: Json | undefined
 }
@@ -115,10 +115,7 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
   return { hub: { ...hub, entries: entries.map(({ entry }) => entry) }, entries }
 }
 
-/**
- * Redirects `vault` references to the current path of the original entry. A reference may use the entry's path in any
- * team layout, so it keeps working when the layout changes.
- */
+/** A `vault` reference may name a declared object by its path in any layout, so that it need not change when the hub moves. */
 function pointingAtOriginals(hub: Layout, entries: readonly DraftEntry[]): DraftEntry[] {
   const originals = new Map(
     entries.flatMap(({ entry: { kind, id, project, path, copies = [] } }) => {
@@ -200,7 +197,7 @@ class EntryReader {
       this.#field(joinFieldPath([field]), value, 'text', [...path, field], fields)
     }
     if (!external && fields.length === 0)
-      this.#wrong(path, { code: 'hub-type', text: 'a secret must have at least one field' })
+      this.#wrong(path, { code: 'hub-type', text: 'a secret has at least one field' })
     const declared = {
       kind: 'secret',
       id: `${project}/${name}`,
@@ -217,11 +214,9 @@ class EntryReader {
     path: DocPath,
     rule: Json | undefined,
   ): void {
-    const defaultField = (fields.length === 1 ? fields[0]?.name : undefined) ?? 'password'
+    const usual = (fields.length === 1 ? fields[0]?.name : undefined) ?? 'password'
     const rotate =
-      rule === undefined
-        ? undefined
-        : readRotationRule(rule, defaultField, [...path, 'rotate'], this.#document.findings)
+      rule === undefined ? undefined : readRotationRule(rule, usual, [...path, 'rotate'], this.#document.findings)
     const known = new Map(external ? [] : fields.map(({ name, reference }) => [name, reference] as const))
     const override = this.#document.overrideAt?.(path)
     const entry: DeclaredEntry = {
@@ -235,7 +230,7 @@ class EntryReader {
     this.#entries.push({ entry, path, fields })
   }
 
-  /** Adds a single-valued field. An empty literal is skipped, because empty fields are not stored. */
+  /** Adds a field that holds one value. An empty literal counts as none, because empty fields are not stored. */
   #field(name: string, raw: Json | undefined, place: ValuePlace, path: DocPath, into: DraftField[]): void {
     if (raw === undefined || raw === '') return
     const reading = readValue(raw, place, this.#folder)
@@ -244,7 +239,10 @@ class EntryReader {
     else if (reading.kind === 'wrong') this.#wrong([...path, ...reading.below], reading.complaint)
   }
 
-  /** Adds the fields of `extra`, flattening nested mappings into dotted names. `extra` itself is never a reference. */
+  /**
+   * Adds the fields of `extra`. A mapping in it becomes several fields with dotted names. `extra` itself is never a
+   * reference.
+   */
   #json(keys: readonly string[], mapping: Mapping, path: DocPath, into: DraftField[]): void {
     for (const [key, raw] of Object.entries(mapping)) {
       const below = [...path, key]
@@ -257,7 +255,7 @@ class EntryReader {
           this.#literal([...keys, key], reading.value, below, into, reading.isSaid)
           break
         case 'mapping':
-          this.#warnIfLikeReference(reading.value, below)
+          this.#doubt(reading.value, below)
           if (Object.keys(reading.value).length === 0) this.#literal([...keys, key], {}, below, into)
           else this.#json([...keys, key], reading.value, below, into)
           break
@@ -267,11 +265,11 @@ class EntryReader {
     }
   }
 
-  #literal(keys: readonly string[], value: Json, path: DocPath, into: DraftField[], isExplicit?: true): void {
+  #literal(keys: readonly string[], value: Json, path: DocPath, into: DraftField[], isSaid?: true): void {
     if (isMapping(value) && Object.keys(value).length > 0) {
-      for (const [key, inner] of Object.entries(value)) this.#literal([...keys, key], inner, path, into, isExplicit)
+      for (const [key, inner] of Object.entries(value)) this.#literal([...keys, key], inner, path, into, isSaid)
     } else {
-      into.push(judged(literalField(joinFieldPath(keys), value, path), isExplicit))
+      into.push(judged(literalField(joinFieldPath(keys), value, path), isSaid))
     }
   }
 
@@ -282,27 +280,27 @@ class EntryReader {
     if (reading.value === null) {
       return this.#wrong(path, {
         code: 'hub-type',
-        text: 'a variable must have a value',
-        hint: 'use "" for an empty string',
+        text: 'a variable needs a value',
+        hint: 'write "" for an empty text',
       })
     }
-    if (reading.kind === 'mapping') this.#warnIfLikeReference(reading.value, path)
+    if (reading.kind === 'mapping') this.#doubt(reading.value, path)
     const below = reading.kind === 'mapping' ? findReference(reading.value) : undefined
     if (below === undefined)
       return judged(variableField(reading.value, path), reading.kind === 'literal' ? reading.isSaid : undefined)
-    const text = 'a variable is stored as a single string, so its value cannot contain a nested reference'
-    const hint = 'make the whole value a reference, or wrap it in { literal: { … } } if no reference is intended'
+    const text = 'a reference cannot be inside the value of a variable, which is one text'
+    const hint = 'make the whole value a reference, or write { literal: { … } } around it when it is none'
     return this.#wrong([...path, ...below], { code: 'hub-reference', text, hint })
   }
 
-  #warnIfLikeReference(mapping: Mapping, path: DocPath): void {
+  #doubt(mapping: Mapping, path: DocPath): void {
     if (isFileInShort(mapping)) this.#document.findings.warning({ path, on: 'value' }, FILE_IN_SHORT)
     const keyword = misspelledKeyword(mapping)
     if (keyword === undefined) return
-    const hint = `did you mean ${keyword}? If not, wrap the mapping in { literal: … }`
+    const hint = `did you mean ${keyword}? If not, write { literal: … } around it`
     this.#document.findings.warning(
       { path, on: 'value' },
-      { code: 'hub-reference', text: 'this mapping is not a reference and will be stored as a literal value', hint },
+      { code: 'hub-reference', text: 'this mapping is stored as the value itself', hint },
     )
   }
 
@@ -312,7 +310,7 @@ class EntryReader {
   }
 }
 
-/** Splits a variable's declaration into its value and its rotation rule. */
+/** Takes the rule for its rotation off a variable. */
 function withoutRule(raw: Json): { readonly value: Json; readonly rule?: Json | undefined } {
   if (!isMapping(raw) || !isRotationRule(raw['rotate'])) return { value: raw }
   const { rotate: rule, ...value } = raw
@@ -320,13 +318,11 @@ function withoutRule(raw: Json): { readonly value: Json; readonly rule?: Json | 
   return source['external'] === true || findReference(source) !== undefined ? { value, rule } : { value: raw }
 }
 
-/**
- * The warning for a mapping that looks like a file reference but is treated as a literal because it has several keys.
- */
+/** A mapping with several keys is a value in these places. This one looks as if it was meant as a reference. */
 const FILE_IN_SHORT: Complaint = {
   code: 'hub-reference',
-  text: 'this mapping is not a file reference and will be stored as a literal value',
-  hint: 'to read the file, use { file: { path: …, encoding: … } }; otherwise wrap the mapping in { literal: … }',
+  text: 'this mapping is the value itself, and no file is read',
+  hint: 'for the file write { file: { path: …, encoding: … } }, else { literal: … } around it',
 }
 
 function referenceField(name: string, reference: Reference, path: DocPath): DraftField {
@@ -337,15 +333,12 @@ function literalField(name: string, value: Json, path: DocPath): DraftField {
   return { name, reference: { kind: 'literal', value }, path, literal: value }
 }
 
-/** Excludes a field from the secret scan if it is wrapped in `{ literal: … }`, which declares that it is not secret. */
-function judged(field: DraftField, isExplicit: true | undefined): DraftField {
-  return isExplicit === true ? { ...field, literal: undefined } : field
+/** Keeps the rules from looking for secrets in `{ literal: … }`, whose author has decided that it has none. */
+function judged(field: DraftField, isSaid: true | undefined): DraftField {
+  return isSaid === true ? { ...field, literal: undefined } : field
 }
 
-/**
- * Builds a variable's `value` field. Non-string values are stored as JSON, which Airflow parses with
- * `deserialize_json`.
- */
+/** A variable is one text: anything else is written as JSON, which `deserialize_json` reads back. */
 function variableField(literal: Json, path: DocPath): DraftField {
   const value = typeof literal === 'string' ? literal : JSON.stringify(literal)
   return { name: 'value', reference: { kind: 'literal', value }, path, literal }
@@ -380,9 +373,7 @@ function withoutSlash(address: string): string {
   return address.replace(/\/+$/, '')
 }
 
-/**
- * Converts the `auth` settings. `rules/environments.ts` rejects an empty `auth`, or one with both token and approle.
- */
+/** `rules/environments.ts` refuses a target with both token and approle, or with an empty `auth`. */
 function authOf(written: WrittenAuth | undefined, folder: string): VaultAuth {
   if (written?.token !== undefined) return { kind: 'token', token: credential(written.token, folder) }
   if (written?.approle === undefined) return { kind: 'ambient' }

@@ -1,6 +1,6 @@
 /**
- * Applies one environment's `overrides` and `env_files` to the hub. Later steps see a single merged document, so
- * overrides are validated like declarations, and their messages point at the override's line.
+ * Lays the `overrides` and `env_files` of one environment over the hub. Everything after this step sees one document, so
+ * the same rules hold for an override as for a declaration, and their messages name the line of the override.
  */
 import { dirname, resolve } from 'node:path'
 import type { Json } from '../base/sensitive/index.ts'
@@ -22,10 +22,7 @@ interface OverrideSources {
   readonly environment: string
 }
 
-/**
- * Returns the location of an environment's overrides. `written` is the value of `overrides` in plenum.yaml: either the
- * overrides or a file path.
- */
+/** `written` is what stands behind `overrides` in plenum.yaml: the overrides, or the path of their file. */
 export function overridesPlace(file: string, environment: string, written: unknown): WrittenPlace {
   return typeof written === 'string'
     ? { file: resolve(dirname(file), written), keys: [] }
@@ -63,9 +60,9 @@ export function withOverrides(base: HubDocument, sources: OverrideSources): HubD
   }
 }
 
-/** One environment's overrides. Paths passed to its methods are relative to the hub: `projects.trading.…`. */
+/** The overrides of one environment. Paths that come from outside are those of the hub: `projects.trading.…`. */
 class Layer {
-  /** The document that contains the overrides. */
+  /** The document in which they stand. */
   readonly document: HubDocument
   readonly leftOut = new Set<string>()
   readonly #base: HubDocument
@@ -88,11 +85,11 @@ class Layer {
     for (const [name, sections] of this.#pairs(
       this.#written,
       [],
-      'a mapping of project names to overrides, or a file path',
+      'projects by name, or the path of a file with them',
     )) {
       const project = valueAt(projects, [name])
       if (project === undefined)
-        this.#report('error', [name], 'unknown project', `valid projects: ${Object.keys(projects).join(', ')}`)
+        this.#say('error', [name], 'the hub has no such project', `it has ${Object.keys(projects).join(', ')}`)
       if (isMapping(project) && this.#base.unread?.has(name) !== true)
         merged[name] = this.#project(name, project, sections, hasTeams)
     }
@@ -114,21 +111,16 @@ class Layer {
 
   #project(name: string, project: Mapping, sections: Json, hasTeams: boolean): Mapping {
     const merged = { ...project }
-    for (const [section, entries] of this.#pairs(
-      sections,
-      [name],
-      'a mapping with connections, variables or secrets',
-    )) {
+    for (const [section, entries] of this.#pairs(sections, [name], 'connections, variables or secrets')) {
       const declared = valueAt(project, [section]) ?? {}
       if (!Object.values(SECTIONS).includes(section))
-        this.#report(
+        this.#say(
           'error',
           [name, section],
           'only connections, variables and secrets can be overridden',
           didYouMean(section, Object.values(SECTIONS)),
         )
-      // Skip a section that the project misspells. That has its own error, and every override would look like a new,
-      // incomplete entry.
+      // A misspelled section has its own error, and its entries would all seem to be new and incomplete.
       else if (isMapping(declared) && !isMisspelt(section, 'project', project))
         merged[section] = this.#section([name, section], declared, entries, hasTeams)
     }
@@ -138,7 +130,7 @@ class Layer {
   #section(keys: readonly [string, string], declared: Mapping, entries: Json, hasTeams: boolean): Mapping {
     const [project, section] = keys
     const merged = new Map(Object.entries(declared))
-    for (const [id, over] of this.#pairs(entries, keys, 'a mapping of entry ids to overrides')) {
+    for (const [id, over] of this.#pairs(entries, keys, 'entries by their id')) {
       const path = [...keys, id]
       const isOnlyHere = !merged.has(id)
       const { value, parts } = mergeEntry(section, merged.get(id), over, hasTeams)
@@ -150,11 +142,7 @@ class Layer {
         ? [[]]
         : [...(parts ?? [])].flatMap(([part, hides]) => (hides ? [] : [splitFieldPath(part)]))
       for (const below of added.filter((one) => valueAt(over, one) === null))
-        this.#report(
-          'warning',
-          [...path, ...below],
-          'null has no effect here, because the project does not declare this key',
-        )
+        this.#say('warning', [...path, ...below], 'null takes nothing away, because the project does not declare this')
       const at = this.document.locate({ path: [...this.#above, ...path], on: 'key' })
       this.#entries.set(JSON.stringify(path), { environment: this.#environment, at, parts, isOnlyHere })
     }
@@ -163,8 +151,8 @@ class Layer {
 
   #pairs(value: Json | undefined, path: DocPath, expected: string): [string, Json][] {
     if (isMapping(value)) return Object.entries(value)
-    // An empty or comment-only overrides file is allowed, so that it can be filled in later.
-    if (path.length > 0 || (value ?? null) !== null) this.#report('error', path, `expected ${expected}`)
+    // A file with nothing but comments is one to be filled in.
+    if (path.length > 0 || (value ?? null) !== null) this.#say('error', path, `expected ${expected}`)
     return []
   }
 
@@ -178,7 +166,7 @@ class Layer {
     return undefined
   }
 
-  #report(severity: 'error' | 'warning', path: DocPath, text: string, hint?: string): void {
+  #say(severity: 'error' | 'warning', path: DocPath, text: string, hint?: string): void {
     this.document.findings[severity](
       { path: [...this.#above, ...path], on: 'key' },
       { code: 'hub-override', text, hint },
@@ -188,6 +176,6 @@ class Layer {
 
 const UNREADABLE = {
   code: 'hub-override',
-  text: 'cannot read the overrides file',
-  hint: 'check that the file exists and is readable (relative paths start at the folder of plenum.yaml)',
+  text: 'the file of the overrides cannot be read',
+  hint: 'is it there, and may you read it? relative paths begin at the folder of plenum.yaml',
 } as const

@@ -1,11 +1,11 @@
 /**
- * The policies for users. Each role has a hub-wide policy and one policy per project, such as `plenum-<hub>-edit` and
+ * The policies for people. Each role has one for the whole hub, and one for each project: `plenum-<hub>-edit`,
  * `plenum-<hub>-edit-<project>`. Pure.
  *
- *   review    sees names, fields, versions and policies, but no values
- *   read      like review, and reads values
- *   replace   like review, and writes and deletes values without reading them
- *   edit      reads, writes and deletes values
+ *   review    sees names, fields, versions and policies, and no value
+ *   read      also reads values
+ *   replace   also writes and deletes, and reads no value
+ *   edit      reads, writes and deletes
  */
 import { entryRules, foldersOf, mayRead, namePrefix, type OnEntries, POLICIES, ROLES } from './access-policies.ts'
 import { catalogFolder, catalogPath } from './catalog-format.ts'
@@ -15,15 +15,15 @@ import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, SHARED, va
 import { PERSON_ROLES, type PersonRole } from './people-roles.ts'
 import type { PolicyRule } from './policy-text.ts'
 
-/** The parts of a hub that user roles depend on. The web UI can build them from the catalogs. */
+/** What roles depend on. The web UI has this much from the catalogs. */
 export interface PeopleHub extends Pick<Hub, 'name' | 'teams'> {
   readonly projects: readonly Pick<Hub['projects'][number], 'name' | 'vaultName'>[]
   readonly entries: readonly Pick<DeclaredEntry, 'project' | 'kind' | 'id' | 'path' | 'copies' | 'sharedWith'>[]
 }
 
-/** A user role on one project, or on the whole hub if `project` is omitted. */
+/** Without a project, the role is for the whole hub. */
 export interface Grant {
-  /** The role. The property is called `right` in the public API and in `--json` output. */
+  /** The role. Exports and `--json` have this name for it. */
   readonly right: PersonRole
   readonly project?: string | undefined
 }
@@ -38,7 +38,7 @@ export function grantPolicy(hub: PeopleHub, { right, project }: Grant): string {
   return `${namePrefix(hub)}${right}${project === undefined ? '' : `-${vaultNameOf(hub, project)}`}`
 }
 
-/** Checks whether `name` is the policy of a user role in this hub, including for a project that was removed. */
+/** Also true for a project that the hub no longer has. */
 export function isGrantPolicy(hub: PeopleHub, name: string): boolean {
   return PERSON_ROLES.some((role) => isPolicyOfRole(hub, role, name))
 }
@@ -47,23 +47,17 @@ export function isPolicyOfRole(hub: PeopleHub, role: PersonRole, name: string): 
   return `${name}-`.startsWith(`${namePrefix(hub)}${role}-`)
 }
 
-/** Returns the name prefix of the per-user policies that let users set their own password. */
+/** The beginning of the name of the policy with which one person sets the own password. */
 export function personPolicyPrefix(hub: Pick<Hub, 'name'>): string {
   return `${namePrefix(hub)}person-`
 }
 
-/**
- * Returns the mount path, under `auth/`, of the hub's userpass method. Each hub has its own, so that its operator
- * cannot modify other hubs' users.
- */
+/** The hub has a userpass method of its own, so that its operator can touch nobody else's users. Below `auth/`. */
 export function peopleMount({ name }: Pick<Hub, 'name'>): string {
   return `plenum-${name}`
 }
 
-/**
- * Returns the prefix of the ids that a project's users may create. In a common folder this is `project_<name>_`, or
- * null if that prefix could also match another project's ids. With `teams: apart` it is empty.
- */
+/** In a common folder a project owns the ids that begin with `project_<name>_`, unless another project could mean them. */
 export function newIdsOf(hub: PeopleHub, project: string): string | null {
   if (hub.teams === 'apart') return ''
   const prefixOf = (name: string): string => `project_${name.replaceAll(/[.-]/g, '_')}_`
@@ -75,21 +69,16 @@ export function newIdsOf(hub: PeopleHub, project: string): string | null {
   return others.some((id) => id.startsWith(prefix)) ? null : prefix
 }
 
-/** Returns a function that finds the project of an id in a common folder from the id's prefix. */
+/** Returns a function that finds the project of an id in a common folder by how it begins. */
 export function projectByPrefix(hub: Hub): (id: string) => string | undefined {
   const prefixes = hub.projects.map(({ name }) => ({ name, prefix: newIdsOf(hub, name) }))
   return (id) => prefixes.find(({ prefix }) => prefix && id.startsWith(prefix))?.name
 }
 
-/**
- * The maximum number of individually listed paths. More would bring a policy close to Vault's 1 MB limit, so a larger
- * project needs its own folders.
- */
+/** With more, a policy would near Vault's limit of 1 MB. Such a project needs folders of its own. */
 const MAX_SINGLE_PATHS = 500
 
-/**
- * Returns the paths that a project's policies must list individually, or undefined if there are too many to include.
- */
+/** The paths that a project's policies have to name one by one. Undefined when they are too many, and are left out. */
 export function singlePathsOf(hub: PeopleHub, project: string): string[] | undefined {
   const prefix = newIdsOf(hub, project)
   const paths = hub.entries
@@ -151,16 +140,15 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
 
 const SHARED_ENTRIES = 'shared with other projects'
 
-/** Returns the shared entries that policies must list individually, or undefined if there are too many to include. */
+/** The shared entries that policies have to name one by one. Undefined when they are too many, and are left out. */
 export function sharedEntriesOf({ teams, entries }: PeopleHub): PeopleHub['entries'] | undefined {
   const shared = teams === 'apart' ? [] : entries.filter(({ sharedWith }) => sharedWith !== undefined)
   return shared.length > MAX_SINGLE_PATHS ? undefined : shared
 }
 
 /**
- * Returns the rules for shared entries. Users who can read a project's values can also read the entries shared with it,
- * like its DAGs. Vault applies only the most specific pattern across a token's policies, so the roles that write these
- * paths must repeat the same patterns.
+ * Whoever reads a project's values also reads what is shared with it, as its DAGs do. Vault applies only the most specific
+ * pattern among a token's policies, so the roles that write these paths repeat the same patterns.
  */
 function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
   const onOwn = ON_ENTRIES[right]
@@ -185,10 +173,7 @@ function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
     .flatMap((entry) => rules((start) => ({ exact: `${start}/${entry.path}` }), entry.project))
 }
 
-/**
- * Returns a policy as it was written by releases before the `read` role existed. Pipelines keep working with that older
- * policy until it is replaced.
- */
+/** A policy as the releases before the role `read` wrote it. A pipeline keeps working with that until it is replaced. */
 export function withoutReadRole(hub: Hub, text: string): string {
   const isNew = (block: string): boolean =>
     block.startsWith(`# ${SHARED_ENTRIES}\n`) ||
@@ -202,10 +187,7 @@ export function catalogRules(hub: Hub, project: string, capabilities: PolicyRule
   return [{ exact: first }, { below: first }].map((path) => ({ path, capabilities, why: 'what the project declares' }))
 }
 
-/**
- * Returns the rules for viewing who has access. They are safe because a role_id alone cannot log in, and none of them
- * can issue a secret ID.
- */
+/** Rights to see who may read what. A role_id alone admits nobody, and no rule here makes a secret-id. */
 function accessRules(hub: Hub): PolicyRule[] {
   const users = `auth/${peopleMount(hub)}/users`
   const why = 'see who has access'
@@ -227,7 +209,7 @@ function groupRules(hub: Hub): PolicyRule[] {
   ]
 }
 
-/** Returns the operator's additional rules for using the web UI and managing users' access. */
+/** What the operator needs beyond plan and apply: for the web page, and to give people access. */
 export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
   const patch = (['data', 'metadata'] as const).map((api) => ({
     api,
@@ -260,7 +242,7 @@ export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
   ]
 }
 
-/** Returns the rules that CI needs to keep the catalogs and user policies in sync with plenum.yaml. */
+/** What CI needs to keep catalogs and the policies for people in step with plenum.yaml. */
 export function ciRulesForPeople(hub: Hub): PolicyRule[] {
   const capabilities = ['create', 'read', 'update'] as const
   const { mount } = hub.vault

@@ -1,11 +1,11 @@
-/** Parses a port from a string, such as a quoted value, an environment variable, a file or another entry's field. */
+/** Reads a port that is given as text: in quotes, in an environment variable, in a file, in another entry. */
 
-/** The range of valid ports, inclusive. */
+/** Both ends are valid ports. */
 export const PORT_RANGE = { least: 1, most: 65_535 } as const
 
 export const PORT_TEXT: string = `a whole number from ${PORT_RANGE.least} to ${PORT_RANGE.most}`
 
-/** Parses a port number. Returns undefined if the string is not a valid port. */
+/** Undefined when the text is no port. */
 export function parsePort(text: string): number | undefined {
   const trimmed = text.trim()
   if (!/^\d{1,5}$/.test(trimmed)) return undefined

@@ -2,16 +2,13 @@
 import { dirname, isAbsolute, join, parse, sep } from 'node:path'
 import type { HubFiles } from './env-layers.ts'
 
-/** Linux's limit on chained symbolic links. A longer chain cannot be opened. */
+/** The limit of Linux. A longer chain cannot be opened. */
 const MAX_LINKS = 40
 
-/**
- * Links in these folders are not followed, because they point to a process's open files rather than to the path in
- * their target.
- */
+/** Links in here lead to open files of a process, which their text does not name. */
 const PROCESS_FOLDERS: ReadonlySet<string> = new Set(['/proc', '/dev/fd'])
 
-/** Resolves the symbolic links in `path`, which must be absolute. */
+/** `path` is absolute. */
 export function realPath(path: string, files: HubFiles): string {
   let real = parse(path).root
   const rest = segmentsOf(path)
@@ -34,7 +31,7 @@ function segmentsOf(path: string): string[] {
   return path.slice(parse(path).root.length).split(sep === '/' ? '/' : /[\\/]/)
 }
 
-/** Checks whether `path` is `folder` or is inside it. */
+/** Whether `path` is `folder` or is below it. */
 export function isWithinFolder(path: string, folder: string): boolean {
   return path === folder || path.startsWith(folder.endsWith(sep) ? folder : folder + sep)
 }

@@ -1,11 +1,9 @@
 /** Splits the items of a catalog or an index into parts that Vault can store. Pure. */
 
-/**
- * The maximum size of a part in characters. It leaves room for escaping and UTF-8 encoding within Vault's 1 MB limit.
- */
+/** In characters. With escapes and UTF-8 a part still stays below Vault's 1 MB. */
 const MAX_PART_SIZE = 200_000
 
-/** Splits items into parts, preserving their order. Always returns at least one part. */
+/** Returns at least one part, and keeps the order. */
 export function splitIntoParts<Item>(items: readonly Item[]): Item[][] {
   const parts: Item[][] = [[]]
   let size = 0

@@ -1,9 +1,9 @@
 /**
- * Resolves references to values. `env` and `file` references are read here. The others are passed on to `apply/`, which
- * copies the value for `vault`, and generates or prompts for a value that Vault lacks for `generate` and `prompt`.
+ * Turns references into values. `env` and `file` are read here. `generate` and `prompt` are only passed on: `apply/`
+ * makes such a value, or asks for it, if Vault has none. `vault` is passed on as well: `apply/` copies the value.
  *
- * Invariant: values are wrapped in `Sensitive` as soon as they are read. All unresolved references are reported in a
- * single error, each with its location and variable name.
+ * Invariant: a value is wrapped in `Sensitive` as soon as it is read. When references lead nowhere, one error lists all
+ * of them, each with its place and the name of its variable.
  */
 import { relative } from 'node:path'
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
@@ -30,34 +30,31 @@ export interface ResolveOptions {
 export interface ResolvedEntry {
   readonly entry: DeclaredEntry
   readonly fields: ReadonlyMap<string, ResolvedField>
-  /** Metadata from an import, to store in custom_metadata alongside Plenum's marks. */
+  /** What an import knows of the entry, for custom_metadata beside Plenum's marks. */
   readonly metadata?: CustomMetadata | undefined
-  /** Where an import found the values. Default: the sources that `entry` declares. */
+  /** Where an import found the values. Default: where `entry` says. */
   readonly source?: ValueSource | undefined
-  /**
-   * The number of older versions that an import writes first. They follow the source's own order, so none of them
-   * counts as reverting a value.
-   */
+  /** How many older versions an import writes first. The source had the values in this order, so none goes back. */
   readonly followsHistory?: number | undefined
 }
 
 export interface ValueSource {
-  /** A description of the source, such as `BROKER_PASSWORD in .env`, `file keys/gcp.json` or `plenum.yaml:12:7`. */
+  /** `BROKER_PASSWORD in .env`, `file keys/gcp.json`, `plenum.yaml:12:7` */
   readonly text: string
   readonly isSample: boolean
 }
 
-/** A reference that does not resolve, or resolves to an unusable value. */
+/** A reference that leads nowhere, or to a value that cannot be used. */
 export interface MissingReference {
-  /** The kind of problem. `port` and `uri` mean that a value exists but is not a valid port or connection URI. */
+  /** What is missing. `port`, `uri`: there is a value, but it is not a port or a connection URI. */
   readonly kind: 'env' | 'file' | 'port' | 'uri' | 'refused'
   /** The name of the variable, or the path of the file. */
   readonly name: string
   /** The position of the entry; undefined for the credentials of an environment. */
   readonly at: Position | undefined
-  /** The dotted path of the field, such as `projects.trading.connections.ibkr.password`. */
+  /** `projects.trading.connections.ibkr.password`. */
   readonly path: string
-  /** A message that explains why the value is unusable, or why the project may not use the reference. */
+  /** Why a value that is there cannot be used, or why the project may not use the reference, in words. */
   readonly reason?: string | undefined
 }
 
@@ -72,10 +69,10 @@ export class HubReferenceError extends Error {
     this.missing = missing
     const files = hub.envFiles.map((path) => relative(hub.folder, path)).join(', ')
     this.hint = missing.every(({ kind }) => kind === 'refused')
-      ? 'run `plenum plan` to see how to fix each reference'
+      ? '`plenum plan` shows how to fix each reference'
       : files === ''
-        ? 'set the environment variables, or specify an env file that defines them:  env_files: [.env]'
-        : `set the environment variables, or add them to ${files}`
+        ? 'set the variables, or name a file that has them:  env_files: [.env]'
+        : `set the variables, or write them into ${files}`
   }
 }
 
@@ -87,10 +84,7 @@ export function resolveEntry(entry: DeclaredEntry, options: ResolveOptions): Res
   return resolved
 }
 
-/**
- * Resolves the given entries (default: all of the hub's).
- * @throws {HubReferenceError} that lists every unresolved reference
- */
+/** All entries of the hub, or the given ones, with one error for all that is missing. @throws {HubReferenceError} */
 export function resolveEntries(
   options: ResolveOptions,
   entries: readonly DeclaredEntry[] = options.hub.entries,
@@ -102,7 +96,7 @@ export function resolveEntries(
 }
 
 /**
- * Resolves an environment's credential, which must be a literal, `env` or `file` reference.
+ * Resolves a credential of an environment, which is literal, `env` or `file`.
  * @throws {HubReferenceError}
  */
 export function resolveText(reference: Reference, options: ResolveOptions): Sensitive<string> {
@@ -110,7 +104,7 @@ export function resolveText(reference: Reference, options: ResolveOptions): Sens
     return sensitive(typeof reference.value === 'string' ? reference.value : JSON.stringify(reference.value))
   }
   if (reference.kind !== 'env' && reference.kind !== 'file') {
-    throw new TypeError(`a ${reference.kind} reference cannot be resolved to a string`)
+    throw new TypeError(`a ${reference.kind} reference has no text of its own`)
   }
   const { value, reason } = read(reference, options)
   if (value !== undefined) return value
@@ -142,7 +136,7 @@ function sourceOf(reference: Reference): string {
   return reference.kind === 'env' || reference.kind === 'file' ? missingOf(reference).name : URI_FIELD
 }
 
-/** Resolves one field. Returns undefined if it is unresolved, or if it is empty and therefore not stored. */
+/** Undefined for a field that is missing, or that is empty and so not stored. */
 function resolveField(
   entry: DeclaredEntry,
   name: string,
@@ -175,8 +169,8 @@ export function placeOf(entry: DeclaredEntry, field: string): { readonly at: Pos
 }
 
 /**
- * Converts a port to a number, or returns undefined if it is invalid. An empty string stays empty, so that the field is
- * not stored.
+ * The port as a number; undefined when the text is no port. An empty text stays empty, and the field is then not
+ * stored.
  */
 function portOf(value: Sensitive<string>): Sensitive<Json> | undefined {
   const text = value.reveal().trim()
@@ -185,8 +179,8 @@ function portOf(value: Sensitive<string>): Sensitive<Json> | undefined {
 }
 
 /**
- * Returns the field to store, or undefined for an empty connection field. Empty values in `extra` are stored. An empty
- * URI is kept so that it is reported as invalid.
+ * Leaves out the empty fields of a connection; empty values in `extra` are stored. An empty URI is kept here, so that
+ * it is reported as no URI.
  */
 function storedField(entry: DeclaredEntry, name: string, value: Sensitive<Json>): ResolvedField | undefined {
   const isTop = entry.kind === 'connection' && splitFieldPath(name).length === 1 && name !== URI_FIELD
@@ -195,10 +189,7 @@ function storedField(entry: DeclaredEntry, name: string, value: Sensitive<Json>)
 
 type ReadReference = Extract<Reference, { kind: 'env' | 'file' }>
 
-/**
- * The result of reading a reference: a `value`, the `reason` why it is unusable, or neither if the source was not
- * found.
- */
+/** What a reference leads to. `reason` says why it cannot be used; without value and reason there is nothing. */
 interface ReadValue {
   readonly value?: Sensitive<string>
   readonly reason?: string
@@ -209,7 +200,7 @@ function read(reference: ReadReference, options: ResolveOptions): ReadValue {
     const found = layersOf(options).get(reference.name)
     if (found?.kind !== 'not-text') return found ?? {}
     const where = found.file === undefined ? '' : ` in ${found.file.path}:${found.line}`
-    return { reason: `the environment variable ${reference.name}${where} is not valid UTF-8 text` }
+    return { reason: `the environment variable ${reference.name}${where} is not UTF-8 text` }
   }
   const content = options.files.read(reference.path)
   if (content === undefined) return {}
@@ -217,7 +208,7 @@ function read(reference: ReadReference, options: ResolveOptions): ReadValue {
   return reading.kind === 'value' ? reading : { reason: describeNoText(reading, reference.path) }
 }
 
-/** Caches each hub's env_files, so that they are read only once for all of its entries. */
+/** A hub's env_files are read once for all of its entries. */
 const layersByHub = new WeakMap<Hub, { readonly options: ResolveOptions; readonly layers: EnvLayers }>()
 
 export function layersOf(options: ResolveOptions): EnvLayers {
@@ -250,8 +241,8 @@ function describe({ kind, name, at, path, reason }: MissingReference, hub: Hub):
 
 const WHAT: Readonly<Record<MissingReference['kind'], (name: string) => string>> = {
   env: (name) => `${unsetVariable(name)} is not set`,
-  file: () => 'cannot read the referenced file',
+  file: () => 'the file of this reference cannot be read',
   refused: (name) => `${name} is not allowed`,
   uri: (name) => `${name} ${NO_URI}`,
-  port: (name) => `${name} does not contain a valid port: expected ${PORT_TEXT}`,
+  port: (name) => `${name} does not hold a port, which is ${PORT_TEXT}`,
 }

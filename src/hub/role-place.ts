@@ -1,12 +1,12 @@
 /**
- * Converts between a role's location in Vault and its id in a plan. The id is the role's name for AppRole, and
- * `<mount>/<name>` for other auth methods.
+ * Where a role lies in Vault, and its id in a plan: the name alone for AppRole, `<mount>/<name>` for every other auth
+ * method.
  */
 import { AUTH_MOUNT } from './access-policies.ts'
 import type { VaultRole } from './role.ts'
 
 export interface RolePlace {
-  /** The mount path of the auth method, under `auth/`. */
+  /** Below `auth/`. */
   readonly mount: string
   readonly name: string
 }

@@ -16,7 +16,7 @@ export type RolePurpose =
 interface OfProject<Kind> {
   readonly kind: Kind
   readonly project: string
-  /** The project's name in Vault. Default: the value of `project`. */
+  /** Default: `project`. */
   readonly vaultName?: string
 }
 
@@ -24,13 +24,13 @@ export interface HubRole {
   readonly name: string
   readonly purpose: RolePurpose
   readonly policies: readonly string[]
-  /** The role's settings, in the form that `GET auth/approle/role/<name>` returns. */
+  /** In Vault's own words, as `GET auth/approle/role/<name>` returns them. */
   readonly settings: Readonly<Record<string, Json>>
-  /** The platform identity that the role logs in with. If undefined, it uses AppRole. */
+  /** How it logs in without a credential. Undefined: with AppRole. */
   readonly login?: PlatformLogin | undefined
 }
 
-/** The parts of a role needed to compare it with Vault and write it. */
+/** As much of a role as it takes to compare and write it. */
 export interface VaultRole extends Pick<HubRole, 'name' | 'policies' | 'settings'> {
   readonly login?: Pick<PlatformLogin, 'kind' | 'mount'> | undefined
 }

@@ -1,9 +1,8 @@
 /**
- * Parses the `shared` and `share_with` keys of a connection or variable. Pure.
+ * Reads `shared` and `share_with` of a connection or variable. Pure.
  *
- * A variable's value can be any mapping, including one that has these keys. For variables, they are therefore treated
- * as sharing settings only if plenum.yaml sets `teams` and the mapping has exactly one other key, which specifies the
- * value.
+ * A variable may be any mapping, also one with these keys. So they share it only in a hub that has the key `teams`, and
+ * only beside one other key that says what its value is.
  */
 import { z } from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
@@ -21,18 +20,15 @@ export function sharingOf(
   findings: Findings,
 ): Sharing {
   if (shared !== undefined && projects !== undefined) {
-    const hint = 'use `shared: true` to share with all projects, or `share_with` to share with specific ones'
-    findings.error(
-      { path, on: 'key' },
-      { code: 'hub-share', text: 'shared and share_with cannot be used together', hint },
-    )
+    const hint = 'keep shared: true for all projects, or share_with for some'
+    findings.error({ path, on: 'key' }, { code: 'hub-share', text: 'this has both shared and share_with', hint })
   }
   if (shared === true) return { sharedWith: 'all' }
   return projects === undefined ? {} : { sharedWith: projects }
 }
 
 interface SharedVariable {
-  /** The variable without its sharing keys. `at` is its path in the document. */
+  /** The variable as it would be written if it were not shared, and where that stands. */
   readonly value: Json
   readonly at: DocPath
   readonly sharing: Sharing
@@ -49,22 +45,18 @@ export function readSharedVariable(raw: Json, path: DocPath, hasTeams: boolean, 
   const isForm = VALUE_KEYS.has(key) && more.length === 0
   const spot = { path, on: 'key' } as const
   if (!hasTeams) {
-    const text = "the sharing keys are stored as part of the variable's value, because plenum.yaml does not set `teams`"
+    const text = 'this mapping is the value itself, because plenum.yaml has no key teams'
     if (isForm)
-      findings.warning(spot, {
-        code: 'hub-share',
-        text,
-        hint: 'set `teams: together`, or wrap the mapping in { literal: … }',
-      })
+      findings.warning(spot, { code: 'hub-share', text, hint: 'write  teams: together , or { literal: … } around it' })
     return plain
   }
   const written = z.object(SHARING).safeParse({ shared, share_with })
   if (!isForm || !written.success) {
-    const text = 'invalid shared variable: expected { value: …, shared: true } or { value: …, share_with: [project] }'
+    const text = 'a shared variable is { value: …, shared: true } or { value: …, share_with: [project] }'
     findings.error(spot, {
       code: 'hub-share',
       text,
-      hint: "if the whole mapping is the variable's value, wrap it in { literal: … }",
+      hint: 'write { literal: … } around it if the mapping is its value',
     })
     return plain
   }

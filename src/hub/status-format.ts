@@ -1,8 +1,8 @@
 /**
- * The format of the `plenum status` sections that `plenum apply` publishes for the web UI. They are stored as `{
- * "json": "…" }` next to the catalogs. Pure, and also runs in the browser.
+ * The sections of `plenum status` that `plenum apply` publishes for the web UI, as `{ "json": "…" }` beside the catalogs.
+ * Pure, and also runs in the browser.
  *
- * Invariant: a section is `ok` only if it has no findings, regardless of the state in the stored record.
+ * Invariant: a section is `ok` only if it has no finding, whatever the record claims.
  */
 import { fieldsIn, parseRecord } from '../base/json/record.ts'
 import { catalogFolder } from './catalog-format.ts'
@@ -11,26 +11,26 @@ import { WHOLE_HUB } from './entry-index.ts'
 export const SECTIONS = ['server', 'login', 'entries', 'drift', 'credentials', 'rotations', 'backup'] as const
 export type SectionName = (typeof SECTIONS)[number]
 
-/** Finding states, most serious first. A `note` needs no action. */
+/** The most serious comes first. A `note` needs no action. */
 const STATES = ['problem', 'not-checked', 'note'] as const
 
 export interface StatusFinding {
   readonly state: (typeof STATES)[number]
   readonly message: string
-  /** How to fix the finding, including the command to run. */
+  /** Names the command that fixes it. */
   readonly hint: string | null
 }
 
 export interface StatusSection {
   readonly name: SectionName
   readonly state: StatusFinding['state'] | 'ok'
-  /** Describes the checks that passed. */
+  /** What was found to be in order. */
   readonly summary: string | null
   readonly findings: readonly StatusFinding[]
 }
 
 export interface DatedSection extends StatusSection {
-  /** When the section was checked, in Unix ms. */
+  /** When it was checked, in Unix ms. */
   readonly at: number
 }
 
@@ -43,7 +43,7 @@ export function section(
   return { name, state: findings[0]?.state ?? 'ok', summary, findings }
 }
 
-/** Returns the path of the status record, relative to the mount. */
+/** Below the mount. */
 export function statusPath(hub: string): string {
   return `${catalogFolder(hub)}/${WHOLE_HUB}/status`
 }
@@ -54,7 +54,7 @@ export function statusText(sections: readonly DatedSection[]): string {
   return JSON.stringify({ format: FORMAT, sections })
 }
 
-/** Parses a stored status record and skips malformed sections. Returns an empty list if the format is unknown. */
+/** Leaves out a section that is damaged, and all of them if the format is unknown. */
 export function parseStatus(json: unknown): DatedSection[] {
   const { format, sections } = (typeof json === 'string' ? parseRecord(json) : undefined) ?? {}
   if (format !== FORMAT || !Array.isArray(sections)) return []

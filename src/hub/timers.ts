@@ -1,11 +1,11 @@
-/** The roles for unattended jobs. These roles are not part of a plan. */
+/** The roles of what runs with nobody there. They are no part of a plan. */
 import { namePrefix } from './access-policies.ts'
 import type { Hub } from './hub.ts'
 
-/** The short names of the roles for unattended jobs, also used as the names of their credential folders. */
+/** Their short names, which are also those of their folders of credentials. */
 export const TIMER = { backup: 'backup', renew: 'renew', monitor: 'monitor', rotate: 'rotate' } as const
 
-/** Returns the name shared by a timer's AppRole and its policy. */
+/** The name of a timer's AppRole and of its policy. */
 export function timerRoleName(hub: Pick<Hub, 'name'>, timer: keyof typeof TIMER): string {
   return `${namePrefix(hub)}${timer}`
 }

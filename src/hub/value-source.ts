@@ -1,4 +1,4 @@
-/** Describes where a declared field gets its value, given the current checkout and process environment. */
+/** Says where the value of a declared field comes from, in this checkout and this process. */
 import { basename, relative } from 'node:path'
 import { URI_FIELD } from './connection-uri.ts'
 import type { DeclaredEntry } from './hub.ts'
@@ -6,12 +6,10 @@ import { describeReference, formatPosition } from './messages.ts'
 import { isOverridden } from './override-merge.ts'
 import { layersOf, type ResolveOptions, type ValueSource } from './resolve.ts'
 
-/** Matches the names of sample files, which are meant to be copied and contain no secrets. */
+/** Samples are made to be copied, and hold no secrets. */
 export const SAMPLE: RegExp = /(?:^|[-_.])(?:example|sample|template|dist)(?:$|[-_.])/
 
-/**
- * A stricter version of `SAMPLE` for `file` references, so that `example.com.key` is not mistaken for a sample file.
- */
+/** Stricter for the file of a `file` reference, so that `example.com.key` is not taken for one. */
 const SAMPLE_EXTENSION = /\.(?:example|sample|template|dist)(?:\.(?:json|pem|txt|key))?$/
 
 export function isSampleFile(path: string): boolean {

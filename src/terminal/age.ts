@@ -1,4 +1,4 @@
-/** Formats the age of a timestamp for tables. */
+/** How long ago something happened, for tables. */
 
 const UNITS = [
   ['d', 86_400],

@@ -1,18 +1,17 @@
-/** Asks for confirmation before a command makes changes, or requires `--yes` when not running in a terminal. */
+/** Asks before a command changes something, or requires `--yes` where nobody can be asked. */
 import { CommandError } from '../base/findings/failure.ts'
 import { confirmed } from './question.ts'
 import type { Screen } from './screen.ts'
 
 export interface Confirmation {
   readonly question: string
-  /** Unused. */
+  /** How the error begins. Default: `this needs`, which continues with `a yes`. */
   readonly refusal?: string
 }
 
 /**
- * Asks for confirmation and returns the answer. If `what` is a string, it is an action such as `remove variable
- * region`, which is used in both the question and the error.
- * @throws {CommandError} if not running in a terminal and `--yes` was not passed.
+ * A string is an action such as `remove variable region`, from which both texts are made.
+ * @throws {CommandError} if there is no terminal and `--yes` was not given.
  */
 export async function confirmOrFail(
   what: string | Confirmation,
@@ -20,15 +19,14 @@ export async function confirmOrFail(
   screen: Screen,
 ): Promise<boolean> {
   if (yes) return true
-  const question = typeof what === 'string' ? questionOf(what) : what.question
+  const { question, refusal = 'this needs' } = typeof what === 'string' ? confirmationOf(what) : what
   if (screen.interactive) return confirmed(question, screen.io)
-  const message = typeof what === 'string' ? `confirmation required to ${what}` : 'confirmation required'
-  throw new CommandError('apply-unconfirmed', message, {
-    hint: 'pass --yes when not running in a terminal',
+  throw new CommandError('apply-unconfirmed', `${refusal} a yes, and there is nobody to ask`, {
+    hint: 'add --yes',
     status: 2,
   })
 }
 
-function questionOf(action: string): string {
-  return `${action.charAt(0).toUpperCase()}${action.slice(1)}?`
+function confirmationOf(action: string): Confirmation {
+  return { question: `${action.charAt(0).toUpperCase()}${action.slice(1)}?`, refusal: `to ${action} needs` }
 }

@@ -1,9 +1,9 @@
 /**
- * Reads plenum.yaml for a test, and substitutes a placeholder for every value that the test does not provide.
+ * Reads plenum.yaml for a test, and puts a placeholder in for every value that the test does not give.
  *
- * Invariant: only plenum.yaml and the projects' own configuration files are read, never the process environment,
- * env_files or other files. A test therefore behaves the same on every machine, and a developer's password never ends
- * up in a test server. Each placeholder contains the name of the variable or file that the value would come from.
+ * Invariant: only plenum.yaml itself is read, with the files of projects that have their own; not the process
+ * environment, env_files or other files. So a test does the same on every machine, and no developer's password is ever
+ * in a test server. A placeholder names the variable or file that the value would come from.
  */
 import { statSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
@@ -26,25 +26,22 @@ import { type Json, Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { readBytes } from '../base/text/index.ts'
 import { TestServerError } from './errors.ts'
 
-/** A plenum.yaml, specified as the path or URL of the file or its folder, as multi-line YAML text, or as an object. */
+/** A path or URL of plenum.yaml or its folder; its text (more than one line); or its content as an object. */
 export type HubSource = string | URL | Readonly<Record<string, Json>>
 
 export type Clear = string | Sensitive<string>
 
 /** The values for references in plenum.yaml. */
 export interface HubValues {
-  /** Values for `env` references, keyed by variable name. */
+  /** Values for `env` references, by the variable's name. */
   readonly env?: Readonly<Record<string, Clear | undefined>> | undefined
-  /**
-   * Contents for `file` references and `env_files`, as text or bytes. Keys are absolute paths, or paths as written in
-   * plenum.yaml.
-   */
+  /** Contents for `file` references and `env_files`, as text or bytes, by path: as the hub names it, or absolute. */
   readonly files?: Readonly<Record<string, Clear | Uint8Array>> | undefined
-  /** Whether a reference without a value gets a placeholder or causes an error. Default `placeholder`. */
+  /** What a reference gets when its value is not given. Default `placeholder`. */
   readonly missing?: 'placeholder' | 'error' | undefined
 }
 
-/** Returns a hub that declares no entries, with Airflow's role and the default paths. */
+/** A hub that declares nothing, with Airflow's role and the default paths. */
 export function emptyHub(mount: string): Hub {
   const folder = process.cwd()
   return {
@@ -62,7 +59,7 @@ export function emptyHub(mount: string): Hub {
 
 const HUB_FILE = 'plenum.yaml'
 const NOTHING = { get: () => undefined }
-/** File access for `loadHub`. With `unchecked` references, it only reads the projects' configuration files. */
+/** With `unchecked` references, `loadHub` reads nothing but the files of projects. */
 const PROJECT_FILES: HubFiles = {
   read(path) {
     try {
@@ -74,7 +71,7 @@ const PROJECT_FILES: HubFiles = {
   },
 }
 
-/** Loads and validates the hub. @throws {TestServerError} 'testing-hub' listing all validation errors */
+/** @throws {TestServerError} 'testing-hub' with everything that is wrong with it */
 export function readHub(source: HubSource): Hub {
   const { file, text } = textOf(source)
   const result = loadHub({ file, text, env: NOTHING, files: PROJECT_FILES, references: 'unchecked' })
@@ -84,7 +81,7 @@ export function readHub(source: HubSource): Hub {
 
 function textOf(source: HubSource): { readonly file: string; readonly text: string } {
   if (typeof source === 'string' && source.includes('\n')) return { file: resolve(HUB_FILE), text: source }
-  // JSON is valid YAML.
+  // JSON is YAML.
   if (typeof source === 'object' && !(source instanceof URL))
     return { file: resolve(HUB_FILE), text: JSON.stringify(source, undefined, 2) }
   const path = source instanceof URL ? fileURLToPath(source) : resolve(source)
@@ -97,7 +94,7 @@ function textOf(source: HubSource): { readonly file: string; readonly text: stri
     const why = cause instanceof Error ? cause.message : String(cause)
     throw new TestServerError(
       'testing-hub',
-      `cannot read ${file}: ${why}. Paths are relative to the working folder, ${process.cwd()}; for a path relative to the test file, build a URL from import.meta.url`,
+      `the hub ${file} cannot be read: ${why}. A path is relative to ${process.cwd()}, where this process runs; a URL made with import.meta.url is relative to the test's file`,
       { cause },
     )
   }
@@ -107,9 +104,9 @@ function textOf(source: HubSource): { readonly file: string; readonly text: stri
 }
 
 /**
- * Resolves all references, except references to another entry in Vault.
- * @throws {HubReferenceError} if a value is missing and `missing` is `error`, if a port is invalid, or if the provided
- * bytes are not text
+ * Finds the values of all references, except those to another entry in Vault.
+ * @throws {HubReferenceError} when a value is not given and `missing` is `error`, when a given port is not a port, and
+ * when given bytes are not text
  */
 export function resolveHub(hub: Hub, { env = {}, files = {}, missing = 'placeholder' }: HubValues): ResolvedEntry[] {
   const given = Object.entries(env).flatMap(([name, value]) =>
@@ -146,7 +143,7 @@ function textIn(value: Clear): string {
   return value instanceof Sensitive ? value.reveal() : value
 }
 
-/** Fills `prompt` fields with placeholders, because a test cannot prompt. */
+/** In a test nobody is asked: `prompt` is answered with a placeholder. */
 function filled(resolved: readonly ResolvedEntry[], missing: 'placeholder' | 'error'): ResolvedEntry[] {
   if (missing === 'error') return [...resolved]
   return resolved.map((one) => ({
@@ -160,7 +157,7 @@ function answered({ kind, id }: DeclaredEntry, [name, field]: [string, ResolvedF
   return [name, { kind: 'value', value: placeholder(kind, id, name) }]
 }
 
-/** Returns the names of the variables and files that connections read `field` from. */
+/** Names of the variables and files that this field of connections is taken from. */
 function sourcesOfField(hub: Hub, field: 'port' | 'uri'): Set<string> {
   const names = hub.entries
     .filter(({ kind }) => kind === 'connection')
@@ -176,8 +173,8 @@ function sourceName(reference: Reference | undefined): string[] {
 const PLACEHOLDER_PORT = 65_535
 
 /**
- * Returns the placeholder for an entry's field: `placeholder-<id>-<field>`, or `placeholder-<key>` for a variable, or
- * 65535 for a port.
+ * The placeholder for a field of an entry: `placeholder-<id>-<field>`, for a variable `placeholder-<key>`, for a port
+ * 65535.
  */
 export function placeholder(kind: DeclaredEntry['kind'], id: string, field: string): Sensitive<Json> {
   if (kind === 'connection' && field === 'port') return sensitive(PLACEHOLDER_PORT)

@@ -1,9 +1,9 @@
 /**
- * The hub's roles in a test server, by short name (`airflow`, `project-trading`, `ci`, `sync`, `operator`). Each role
- * provides credentials, a client that logs in with them, and environment variables for a program.
+ * The roles of the hub in a test server, by their short names (`airflow`, `project-trading`, `ci`, `sync`, `operator`).
+ * For each role there are credentials, a client that logs in with them, and environment variables for a program.
  *
- * Credentials are issued on first use. Those requests are not affected by `failNext` and do not appear in
- * `auditEntries`.
+ * Credentials are issued when they are first asked for. `failNext` does not affect that, and `auditEntries` does not
+ * show it.
  */
 import { BACKEND, backendKwargs } from '../airflow/index.ts'
 import {
@@ -34,7 +34,7 @@ export interface TestCredentials {
 }
 
 /**
- * How long a client retries during an outage: `maxRetries` (default 2, with waits of at least one second) and
+ * How long a client keeps trying during an outage: `maxRetries` (default 2, after waits of a second and more),
  * `timeoutMs`.
  */
 export type Patience = Pick<VaultClientOptions, 'maxRetries' | 'timeoutMs'>
@@ -42,13 +42,13 @@ export type Patience = Pick<VaultClientOptions, 'maxRetries' | 'timeoutMs'>
 export interface RolesOptions {
   readonly hub: Hub
   readonly access: HubAccess
-  /** An in-process client with the root token. */
+  /** A client with the root token that uses no sockets. */
   readonly local: VaultClient
   /** Opens a client that connects to the server. It is closed with the server. */
   readonly open: (tokens: TokenProvider, patience?: Patience) => VaultClient
   readonly address: string
   readonly hasConfigs: boolean
-  /** Returns the current time in Unix milliseconds. */
+  /** Unix milliseconds. */
   readonly now: () => number
 }
 
@@ -71,15 +71,12 @@ export class Roles {
     if (known !== undefined) return known
     const issuing = this.#issue(role)
     this.#credentials.set(role.name, issuing)
-    // Issuing fails while the server is sealed. Do not cache the failure, so that the next call tries again.
+    // A sealed server issues none. Forget the failure, so that the next call tries again.
     issuing.catch(() => this.#credentials.delete(role.name))
     return issuing
   }
 
-  /**
-   * Returns a client that logs in as the role on its first request, and again whenever its token has expired.
-   * @throws {TestServerError} 'testing-role'
-   */
+  /** Logs in with its first request, and anew when its token has expired. @throws {TestServerError} 'testing-role' */
   async clientFor(name: string, patience?: Patience): Promise<VaultClient> {
     const { access, open, now } = this.#options
     const { roleId, secretId } = await this.credentials(name)
@@ -119,14 +116,14 @@ export class Roles {
     const role = roles.find((one) => shortRoleName(one) === name || one.name === name)
     if (role !== undefined) return role
     const names = roles.map(shortRoleName).join(', ')
-    throw new TestServerError('testing-role', `unknown role ${JSON.stringify(name)}; the hub's roles are: ${names}`)
+    throw new TestServerError('testing-role', `the hub has no role ${JSON.stringify(name)}: there are ${names}`)
   }
 
   async #issue({ name }: HubRole): Promise<TestCredentials> {
     const { access, local } = this.#options
     const roleId = await readRoleId(local, access.authMount, name)
     if (roleId === undefined)
-      throw new TestServerError('testing-role', `role ${name} no longer exists on the server: the test removed it`)
+      throw new TestServerError('testing-role', `the role ${name} is no longer in the server: the test removed it`)
     const { secretId } = await generateSecretId(local, access.authMount, name)
     return { roleId, secretId }
   }

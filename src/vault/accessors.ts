@@ -1,4 +1,4 @@
-/** Looks up and revokes service tokens by their accessors. Batch tokens have no accessor. */
+/** The service tokens of others, known by their accessors. Batch tokens have none. */
 import { mapBounded } from '../base/concurrency/index.ts'
 import { ask, askForKeys, type Reply } from './ask.ts'
 import type { VaultClient } from './client.ts'
@@ -6,18 +6,18 @@ import { VaultError } from './errors.ts'
 
 export interface StoredToken {
   readonly accessor: string
-  /** The API path that created the token, such as `auth/userpass/login/admin` or `auth/token/create-orphan`. */
+  /** The request that created it: `auth/userpass/login/admin`, `auth/token/create-orphan`. */
   readonly path: string
   readonly policies: readonly string[]
   readonly isOrphan: boolean
-  /** The entity ID, which is shared by a login's tokens and their children. Empty if the token has no entity. */
+  /** Shared by a login's tokens and their children. Empty if there is none. */
   readonly entityId: string
   readonly metadata: Readonly<Record<string, string>>
-  /** The creation time in Unix ms, with one-second precision. */
+  /** Unix ms, in whole seconds. */
   readonly createdAt: number
 }
 
-/** Lists all service tokens in Vault. Requires `sudo`, and sends one request per token. */
+/** All service tokens of the Vault. Needs `sudo`, and one request for each. */
 export async function listTokens(client: VaultClient, signal?: AbortSignal): Promise<StoredToken[]> {
   const found = await mapBounded(await listAccessors(client, signal), client.pace, async (accessor) => {
     const data = (await askUnlessEnded(client, 'lookup', accessor, signal))?.body.at('data')
@@ -35,12 +35,12 @@ export async function listTokens(client: VaultClient, signal?: AbortSignal): Pro
   return found.flat()
 }
 
-/** Lists the accessors of all service tokens in Vault. Requires `sudo`. */
+/** Those of the whole Vault; needs `sudo`. */
 export function listAccessors(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
   return askForKeys(client, 'auth/token/accessors', signal)
 }
 
-/** Returns a token's policies, or an empty list if the token has expired or been revoked. */
+/** Empty for a token that has ended. */
 export async function policiesOfAccessor(
   client: VaultClient,
   accessor: string,
@@ -50,7 +50,7 @@ export async function policiesOfAccessor(
   return reply?.body.at('data').at('policies').optional()?.strings() ?? []
 }
 
-/** Revokes a token and its children. Does nothing if the token has already expired or been revoked. */
+/** Ends its children too. Does nothing for a token that has ended. */
 export async function revokeAccessor(client: VaultClient, accessor: string, signal?: AbortSignal): Promise<void> {
   await askUnlessEnded(client, 'revoke', accessor, signal)
 }

@@ -1,7 +1,6 @@
 /**
- * Manages AppRole roles, role IDs and secret IDs. `mount` is the path under `auth/`, usually `approle`. Vault
- * lower-cases role names. The role functions also work for the Kubernetes and JWT auth methods. For logging in, see
- * `login.ts` and `appRoleToken`.
+ * AppRole administration: roles, role-ids and secret-ids. `mount` is the path below `auth/`, mostly `approle`. Vault
+ * lower-cases role names. The functions for roles serve the methods Kubernetes and JWT as well. For logging in see `login.ts` and `appRoleToken`.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { mapBounded } from '../base/concurrency/index.ts'
@@ -13,7 +12,7 @@ import type { VaultRequester } from './requester.ts'
 export interface NewSecretId {
   readonly secretId: Sensitive<string>
   readonly accessor: string
-  /** The lifetime in seconds. 0 means that the secret ID never expires. */
+  /** 0: for ever. */
   readonly ttlSeconds: number
 }
 
@@ -23,7 +22,7 @@ export interface SecretIdInfo {
   readonly createdAt: number
   /** Unix ms; undefined when it does not expire. */
   readonly expiresAt: number | undefined
-  /** The number of logins remaining. 0 means unlimited. */
+  /** Logins left; 0: no limit. */
   readonly usesLeft: number
   readonly metadata: Readonly<Record<string, string>>
 }
@@ -32,7 +31,7 @@ export async function listRoles(client: VaultRequester, mount: string, signal?: 
   return askForKeys(client, `auth/${encodeFolder(mount)}/role`, signal)
 }
 
-/** Returns the role's settings under their Vault API names (`token_policies`, `secret_id_ttl`, ...). */
+/** The role's settings in Vault's own words (`token_policies`, `secret_id_ttl`, ...). */
 export async function readRole(
   client: VaultRequester,
   mount: string,
@@ -43,7 +42,7 @@ export async function readRole(
   return reply.status === 404 ? undefined : reply.body.at('data').record()
 }
 
-/** Creates the role, or updates the specified settings of an existing role. */
+/** Creates the role, or changes the given settings of it. */
 export async function writeRole(
   client: VaultRequester,
   mount: string,
@@ -54,7 +53,7 @@ export async function writeRole(
   await ask(client, 'POST', rolePath(mount, name), { body: settings, signal })
 }
 
-/** Deletes the role and its secret IDs. Does nothing if the role does not exist. */
+/** Deletes the role with its secret-ids. Does nothing when there is none of that name. */
 export async function deleteRole(
   client: VaultRequester,
   mount: string,
@@ -74,7 +73,7 @@ export async function readRoleId(
   return reply.status === 404 ? undefined : reply.body.at('data').at('role_id').string()
 }
 
-/** Sets the role ID. Logins with the previous role ID fail afterwards. */
+/** Logins with the old role-id fail from now on. */
 export async function writeRoleId(
   client: VaultRequester,
   mount: string,
@@ -86,8 +85,8 @@ export async function writeRoleId(
 }
 
 /**
- * Generates a secret ID. The request is not retried after a lost response (unless the cluster had no active node),
- * because a retry could leave an unused secret ID behind. Throws 'vault-not-found' if the role does not exist.
+ * After a lost answer this is not sent again, which could leave an unused secret-id behind, unless the cluster had no
+ * active node. Throws 'vault-not-found' when there is no such role.
  */
 export async function generateSecretId(
   client: VaultRequester,
@@ -95,9 +94,9 @@ export async function generateSecretId(
   name: string,
   options: {
     readonly metadata?: Readonly<Record<string, string>> | undefined
-    /** A TTL shorter than the one configured on the role, such as `60s`. */
+    /** A shorter life than the role gives it: `60s`. */
     readonly ttl?: string | undefined
-    /** Restricts logins with this secret ID to these addresses. */
+    /** The only addresses that may log in with it. */
     readonly cidr?: string | undefined
     readonly signal?: AbortSignal | undefined
   } = {},
@@ -117,9 +116,7 @@ export async function generateSecretId(
   }
 }
 
-/**
- * Returns information about a secret ID, or undefined if the role does not have it. Throws if the role does not exist.
- */
+/** Undefined when the role has no such secret-id (any more). A missing role is an error. */
 export async function lookupSecretId(
   client: VaultRequester,
   mount: string,
@@ -131,7 +128,7 @@ export async function lookupSecretId(
   return infoOf(await ask(client, 'POST', `${rolePath(mount, name)}/secret-id/lookup`, { body, signal }))
 }
 
-/** Returns information about every secret ID of a role. */
+/** What Vault knows of every secret-id of a role. */
 export async function listSecretIds(
   client: VaultRequester,
   mount: string,
@@ -164,7 +161,7 @@ function infoOf(reply: Reply): SecretIdInfo | undefined {
   return {
     accessor: data.at('secret_id_accessor').string(),
     createdAt: data.at('creation_time').time(),
-    // Go's zero time (year 1) means that the secret ID never expires.
+    // Go's zero time, year 1, stands for "never".
     expiresAt: expiresAt < 0 ? undefined : expiresAt,
     usesLeft: data.at('secret_id_num_uses').count(),
     metadata: data.at('metadata').stringMap(),

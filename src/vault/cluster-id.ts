@@ -1,6 +1,6 @@
 /**
- * Identifies a Vault by its cluster ID, which every unsealed node reports without requiring a token. The ID is public,
- * so it can detect a wrong address but not a malicious server.
+ * Tells one Vault from another by its cluster ID, which every unsealed node reports without a token. The ID is public,
+ * so it detects a wrong address, not a server that lies.
  */
 import type { VaultClientOptions } from './client-options.ts'
 import { VaultClient } from './client.ts'
@@ -10,13 +10,10 @@ import { noToken } from './token-providers.ts'
 
 type Connection = Omit<VaultClientOptions, 'tokens'>
 
-/**
- * The probe timeout is short because the configured address is often unreachable: users typically override it when a
- * firewall drops its packets.
- */
+/** Short, because the usual reason to use another address is that a firewall drops packets to the usual one. */
 const PROBE_TIMEOUT_MS = 3000
 
-/** The errors caused by a gateway that does not forward `sys/seal-status`. */
+/** What a gateway that does not forward `sys/seal-status` causes. */
 const HIDDEN: ReadonlySet<VaultErrorCode> = new Set([
   'vault-denied',
   'vault-not-found',
@@ -25,10 +22,7 @@ const HIDDEN: ReadonlySet<VaultErrorCode> = new Set([
   'vault-malformed-answer',
 ])
 
-/**
- * Returns the server's cluster ID, or undefined if it has none or a proxy blocks the request.
- * @throws {VaultError} if the server is sealed or unavailable
- */
+/** Undefined if the server has no ID, or a proxy hides it. @throws {VaultError} if the server is sealed or unavailable */
 export async function readClusterId(connection: Connection): Promise<string | undefined> {
   // The ID belongs to the whole server, not to a namespace.
   const client = new VaultClient({ ...connection, namespace: undefined, tokens: noToken })
@@ -45,7 +39,7 @@ export async function readClusterId(connection: Connection): Promise<string | un
   }
 }
 
-/** Returns the cluster IDs of the `addresses` that respond. `connection` supplies the TLS settings. */
+/** The IDs reported by those of `addresses` that respond. `connection` supplies the TLS settings. */
 export async function clusterIdsAt(addresses: readonly string[], connection: Connection): Promise<string[]> {
   const once = { ...connection, otherAddresses: [], cluster: undefined, maxRetries: 0, timeoutMs: PROBE_TIMEOUT_MS }
   const ids = addresses.map((address) =>

@@ -1,7 +1,4 @@
-/**
- * KV v2 operations that do not require permission to read values: listing secrets, listing their fields, and patching
- * fields.
- */
+/** What a token can do with secrets of KV version 2 without reading their values: list them, name their fields, replace some. */
 import type { Json } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { JsonRecord } from './decode.ts'
@@ -9,10 +6,7 @@ import type { KvWritten, SecretData } from './kv-mount.ts'
 import { decodeVersions, decodeWritten, inMount, type SecretVersions } from './kv2.ts'
 import type { VaultRequester } from './requester.ts'
 
-/**
- * Returns the keys of the latest version, with every value replaced by null. Returns undefined if the secret is missing
- * or deleted.
- */
+/** The data of the newest version with null for each value. Undefined when there is none, or it is deleted. */
 export async function readSubkeys(
   client: VaultRequester,
   mount: string,
@@ -24,8 +18,8 @@ export async function readSubkeys(
 }
 
 /**
- * Writes the version after `cas` by applying a JSON merge patch, in which null removes a key. Returns undefined if the
- * secret is deleted. Throws 'vault-cas-mismatch' if the current version differs from `cas`.
+ * Writes the version after `cas` from a JSON merge patch, in which null removes a key. Returns undefined when the secret
+ * is deleted. Throws 'vault-cas-mismatch' when it is at another version.
  */
 export async function patchSecret(
   client: VaultRequester,
@@ -40,8 +34,8 @@ export async function patchSecret(
 }
 
 /**
- * Returns the versions of all secrets under a folder, keyed by full path, using one request per folder. Supported by
- * OpenBao and the embedded server, but not by HashiCorp Vault.
+ * The versions of all secrets below a folder by their whole paths, with one request a folder. OpenBao and the embedded
+ * server have this; HashiCorp Vault refuses it.
  */
 export async function listSecretVersions(
   client: VaultRequester,

@@ -1,7 +1,4 @@
-/**
- * The interface that the typed functions in this folder use to send requests. `VaultClient` implements it, and the web
- * UI has its own implementation.
- */
+/** What the typed functions of this folder need to reach a Vault. `VaultClient` is one, and the web UI has its own. */
 import type { Bound } from '../base/concurrency/index.ts'
 import type { VaultRequestOptions } from './client-options.ts'
 import type { VaultMethod } from './errors.ts'
@@ -9,13 +6,12 @@ import type { VaultAnswer } from './refusals.ts'
 
 export interface VaultRequester {
   readonly address: string
-  /** The maximum number of concurrent requests. */
+  /** How many requests may be under way at once. */
   readonly pace: Bound
-  /** Whether `writeSecret` retries after a lost response if the secret is unchanged. */
+  /** Whether `writeSecret` writes again after a lost response when nothing has changed. */
   readonly repeatsCheckedWrites: boolean
   /**
-   * Sends a request. `path` is percent-encoded and relative to `/v1/`. Resolves for a 2xx, and for a 404 without error
-   * messages.
+   * `path` is below `/v1/` and percent-encoded. Resolves for a 2xx, and for a 404 without error messages.
    * @throws {VaultError}
    */
   request(method: VaultMethod, path: string, options?: VaultRequestOptions): Promise<VaultAnswer>

@@ -1,4 +1,4 @@
-/** Manages Vault's server-wide safeguards: audit devices and the rate limit. */
+/** What guards a whole Vault: its audit devices and its rate limit. */
 import { ask, askForKeys } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'
@@ -6,22 +6,19 @@ import { encodeName } from './path.ts'
 
 export interface RateLimit {
   readonly name: string
-  /** Requests per second, per client address. */
+  /** Requests a second, from each address. */
   readonly rate: number
 }
 
 const LIMITS = 'sys/quotas/rate-limit'
 
-/** Returns the names of the enabled audit devices. Requires `sudo`. */
+/** Their names. Needs `sudo`. */
 export async function listAuditDevices(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
   const { body } = await ask(client, 'GET', 'sys/audit', { signal })
   return Object.keys(body.at('data').optional()?.record() ?? {}).map((path) => path.slice(0, -1))
 }
 
-/**
- * Enables an audit device. OpenBao rejects this request, because it only accepts audit devices from its configuration
- * file.
- */
+/** OpenBao refuses this: it takes audit devices from its configuration file alone. */
 export async function enableAuditDevice(
   client: VaultClient,
   { name, type, options }: { readonly name: string; readonly type: string; readonly options: JsonRecord },
@@ -30,7 +27,7 @@ export async function enableAuditDevice(
   await ask(client, 'PUT', `sys/audit/${encodeName(name)}`, { body: { type, options }, signal, retry: 'checked' })
 }
 
-/** Returns the global rate limit, which applies to all paths. Vault allows at most one. */
+/** The limit that counts for all paths. A Vault has one at most. */
 export async function readRateLimit(client: VaultClient, signal?: AbortSignal): Promise<RateLimit | undefined> {
   for (const name of await askForKeys(client, LIMITS, signal)) {
     const { body } = await ask(client, 'GET', `${LIMITS}/${encodeName(name)}`, { signal })

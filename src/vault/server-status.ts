@@ -1,11 +1,9 @@
-/**
- * Reads the status of Plenum's embedded server from `sys/plenum/status`. Other Vault servers do not have this endpoint.
- */
+/** `sys/plenum/status`: how Plenum's own server is doing. No other Vault has this path. */
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { Field } from './decode.ts'
 
-/** The embedded server's status. Timestamps are in Unix ms. */
+/** Points in time are unix milliseconds. */
 export interface ServerStatus {
   /** Plenum's version. */
   readonly version: string
@@ -15,7 +13,7 @@ export interface ServerStatus {
   readonly key: { readonly term: number; readonly installed: number; readonly encryptions: number }
   readonly tokens: number
   readonly leases: number
-  /** The audit devices, sorted by path. */
+  /** Sorted by path. */
   readonly audit: readonly AuditDeviceHealth[]
 }
 
@@ -25,22 +23,17 @@ export interface AuditDeviceHealth {
   readonly place: string
   readonly stored: number
   readonly refused: number
-  /** When the device started failing. Undefined while it accepts log entries. */
+  /** `undefined` while it takes entries. */
   readonly failingSince: number | undefined
-  /** The most recent failure. Remains set after the device has recovered. */
+  /** Also there for a device that takes entries again. */
   readonly lastFailure: { readonly time: number; readonly reason: string } | undefined
-  /**
-   * Disk space in bytes. Undefined if the device does not write to disk; individual values are undefined if unknown.
-   */
+  /** In bytes; `undefined` for a device without a disk, and for what is not known. */
   readonly disk:
     | { readonly free: number | undefined; readonly reserve: number; readonly held: number | undefined }
     | undefined
 }
 
-/**
- * @throws {VaultError} 'vault-denied' if the token lacks permission, or 'vault-not-found' if this is not the embedded
- * server
- */
+/** @throws {VaultError} 'vault-denied' when the token may not read this, 'vault-not-found' when it is another server */
 export async function serverStatus(client: VaultClient, signal?: AbortSignal): Promise<ServerStatus> {
   const reply = await ask(client, 'GET', 'sys/plenum/status', { signal })
   const data = reply.body.at('data')

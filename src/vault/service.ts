@@ -1,7 +1,7 @@
 /**
- * Caches a service's secrets in memory and refreshes them periodically.
+ * Keeps a service's secrets in memory, and reads them again from time to time.
  *
- * Invariant: all secrets are replaced atomically. If a refresh fails, the previous values stay in use.
+ * Invariant: they are replaced all together or not at all. When a reading fails, the one before it stays.
  */
 import { setMaxListeners } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
@@ -16,48 +16,42 @@ import { revokeSelf } from './token.ts'
 export interface ServiceOptions {
   /** The project's credential folder. Default: PLENUM_CREDENTIALS. */
   readonly credentials?: string | undefined
-  /** The secrets to read. Default: all secrets listed in the credential folder. */
+  /** Default: all that the folder names. */
   readonly secrets?: readonly string[] | undefined
-  /** The delay between refreshes in ms. 0 disables refreshing. Default 30,000. */
+  /** The pause between two readings. 0: read once. Default 30,000. */
   readonly refreshMs?: number | undefined
-  /**
-   * Called with the names of changed secrets, after `get` starts returning the new values. If it fails, it is called
-   * again after the next refresh.
-   */
+  /** Gets the names of the secrets that have changed, once `get` returns their new values. If it fails, it gets them again. */
   readonly onChange?: ((secrets: readonly string[]) => void | Promise<void>) | undefined
-  /** Called when a refresh, `onChange` or the logout fails. Default: emits a process warning. */
+  /** Is told when a later reading, `onChange` or the logout fails. Default: a warning of the process. */
   readonly onError?: ((error: Error) => void) | undefined
-  /** Called when a refresh succeeds after one or more failures. */
+  /** Is called when a reading succeeds after one or more have failed. */
   readonly onRecovery?: (() => void) | undefined
-  /** The environment variables to use. Default: `process.env`. */
+  /** Default: the variables of the process. */
   readonly env?: NodeJS.ProcessEnv | undefined
 }
 
 export interface ServiceField {
   readonly secret: string
   readonly field: string
-  /** The field's value. Non-string values are serialized as JSON. */
+  /** What is no string in Vault is JSON here. */
   readonly value: Sensitive<string>
-  /** Whether the value is base64-encoded binary data. */
+  /** The value is the base64 of a file's bytes. */
   readonly isBinary: boolean
 }
 
 export interface ServiceSecrets {
-  /** Returns a field's cached value. Throws 'vault-path' if the field does not exist. */
+  /** Answers from memory. Throws 'vault-path' if there is no such field. */
   get(secret: string, field: string): string
   fields(): readonly ServiceField[]
-  /** Stops refreshing and revokes the token. The cached values remain available. */
+  /** Stops reading and revokes the token. The values stay. */
   close(): Promise<void>
 }
 
 const LOGOUT_MS = 2000
-/** The maximum timer delay. Node fires timers with a longer delay immediately. */
+/** Node's timers fire at once for anything longer. */
 const MAX_PAUSE_MS = 2 ** 31 - 1
 
-/**
- * Logs in and reads all secrets, and throws if any cannot be read. Refreshing does not keep the process alive.
- * @throws {VaultError | VaultUsageError}
- */
+/** Logs in and reads every secret, or throws. It keeps no process alive. @throws {VaultError | VaultUsageError} */
 export async function openSecrets(options: ServiceOptions = {}): Promise<ServiceSecrets> {
   const { env = process.env } = options
   const folder = options.credentials ?? env['PLENUM_CREDENTIALS']
@@ -65,7 +59,7 @@ export async function openSecrets(options: ServiceOptions = {}): Promise<Service
     throw new VaultUsageError(
       'vault-setting',
       'credentials',
-      "no credential folder specified: set the credentials option or PLENUM_CREDENTIALS to the project's credential folder",
+      "name the project's credential folder in credentials or PLENUM_CREDENTIALS",
     )
   const client = await serviceClient(folder, env)
   return followSecrets({ client, describe: () => readServiceFile(folder), ownsToken: true }, options)
@@ -74,15 +68,15 @@ export async function openSecrets(options: ServiceOptions = {}): Promise<Service
 export type FollowOptions = Omit<ServiceOptions, 'credentials' | 'env'>
 
 interface SecretSource {
-  /** The client to read with. It is closed when `ServiceSecrets.close` is called. */
+  /** Closed with the secrets. */
   readonly client: VaultClient
-  /** Returns which secrets to read. Called before each refresh. */
+  /** Called before each reading. */
   readonly describe: () => Pick<ServiceFile, 'mount' | 'path' | 'secrets' | 'binary'>
-  /** Whether to revoke the client's token on close. */
+  /** Whether to revoke the client's token at the end. */
   readonly ownsToken: boolean
 }
 
-/** Like `openSecrets`, but uses an existing client with any kind of login. @throws {VaultError | VaultUsageError} */
+/** `openSecrets` with any login. @throws {VaultError | VaultUsageError} */
 export async function followSecrets(source: SecretSource, options: FollowOptions): Promise<ServiceSecrets> {
   const { client } = source
   const { refreshMs = 30_000, onChange, onRecovery, onError = (error) => process.emitWarning(error) } = options
@@ -96,16 +90,16 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
   })
   let closing: Promise<void> | undefined
   const isOpen = () => closing === undefined
-  const unreported = new Set<string>()
+  const untold = new Set<string>()
   let isFailing = false
   const refresh = async () => {
     await wait(Math.min(refreshMs, MAX_PAUSE_MS), undefined, { ref: false })
     if (!isOpen()) return
     const fresh = await read()
-    for (const name of [...notIn(held, fresh), ...notIn(fresh, held)]) unreported.add(name)
+    for (const name of [...notIn(held, fresh), ...notIn(fresh, held)]) untold.add(name)
     held = fresh
-    if (unreported.size > 0 && isOpen()) await onChange?.([...unreported])
-    unreported.clear()
+    if (untold.size > 0 && isOpen()) await onChange?.([...untold])
+    untold.clear()
     if (isFailing && isOpen()) onRecovery?.()
     isFailing = false
   }
@@ -127,7 +121,7 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
     get(secret, field) {
       const found = held.find((one) => one.secret === secret && one.field === field)
       if (found !== undefined) return found.value.reveal()
-      throw new VaultUsageError('vault-path', secret, `secret ${secret} with field ${field} not found for this service`)
+      throw new VaultUsageError('vault-path', secret, `this service has no secret ${secret} with a field ${field}`)
     },
     close: () => (closing ??= leave()),
   }
@@ -140,13 +134,13 @@ async function readAll(
 ): Promise<ServiceField[]> {
   const { mount, path, secrets, binary } = describe()
   const fields = await mapBounded([...new Set(only ?? secrets)], client.pace, async (secret) => {
-    const secretPath = `${path}/${secret}`
-    const read = await readSecret(client, mount, secretPath, { exactNumbers: true, signal })
+    const place = `${path}/${secret}`
+    const read = await readSecret(client, mount, place, { exactNumbers: true, signal })
     if (read.kind !== 'found') {
-      const call = { method: 'GET', path: inMount(mount, 'data', secretPath), address: client.address } as const
+      const call = { method: 'GET', path: inMount(mount, 'data', place), address: client.address } as const
       throw new VaultError(
         'vault-no-field',
-        `${mount}/${secretPath} is ${read.kind}; run \`plenum plan\` to see what is missing from Vault`,
+        `${mount}/${place} is ${read.kind}; \`plenum plan\` shows what Vault lacks`,
         call,
       )
     }
@@ -160,7 +154,7 @@ async function readAll(
   return fields.flat()
 }
 
-/** Returns the secret name of each item in `fields` that is missing from `others` or has a different value there. */
+/** The secrets of those `fields` that `others` do not have with the same value. */
 function notIn(others: readonly ServiceField[], fields: readonly ServiceField[]): string[] {
   const whole = (one: ServiceField) => JSON.stringify({ ...one, value: one.value.reveal() })
   const known = new Set(others.map(whole))

@@ -1,4 +1,4 @@
-/** Operations on the client's own token. */
+/** The client's own token. */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { JsonRecord } from './decode.ts'
@@ -8,13 +8,13 @@ import type { VaultRequester } from './requester.ts'
 export interface TokenInfo {
   readonly accessor: string
   readonly displayName: string
-  /** The API path that created the token, such as `auth/userpass/login/ada`. */
+  /** The request that created it, such as `auth/userpass/login/ada`. */
   readonly path: string
-  /** The token's policies, including those inherited from its entity and groups. */
+  /** With those of its entity and groups. */
   readonly policies: readonly string[]
   /** `service` or `batch`. */
   readonly type: string
-  /** The remaining TTL in seconds. 0 means that the token never expires. */
+  /** Seconds left; 0: for ever. */
   readonly ttlSeconds: number
   /** Unix ms; undefined when it does not expire. */
   readonly expiresAt: number | undefined
@@ -22,9 +22,7 @@ export interface TokenInfo {
   readonly metadata: Readonly<Record<string, string>>
 }
 
-/**
- * Looks up the client's token. Throws 'vault-denied' if it is invalid. Consumes one use if the token has limited uses.
- */
+/** Throws 'vault-denied' when the token is not valid. Costs one use of a token with limited uses. */
 export async function lookupSelf(client: VaultRequester, signal?: AbortSignal): Promise<TokenInfo> {
   const { body } = await ask(client, 'GET', 'auth/token/lookup-self', { signal })
   const data = body.at('data')
@@ -41,20 +39,17 @@ export async function lookupSelf(client: VaultRequester, signal?: AbortSignal): 
   }
 }
 
-/** Renews the client's token for its default TTL, up to its maximum TTL. */
+/** Extends the client's token by its usual time, up to its maximum. */
 export async function renewSelf(client: VaultRequester): Promise<LoginResult> {
   return loginResultOf((await ask(client, 'POST', 'auth/token/renew-self', { body: {} })).body)
 }
 
-/** Immediately revokes the client's token and its children. A job that logs in should call this when it finishes. */
+/** Revokes the client's token and its children at once. A job that has logged in should do this at its end. */
 export async function revokeSelf(client: VaultRequester, signal?: AbortSignal): Promise<void> {
   await ask(client, 'POST', 'auth/token/revoke-self', { signal })
 }
 
-/**
- * Creates a child token that has the permissions of the client's token and is revoked with it. `settings` are the
- * parameters of `auth/token/create`.
- */
+/** Makes a token with the rights of the client's own, which ends with it. `settings` are those of `auth/token/create`. */
 export async function createChildToken(
   client: VaultRequester,
   settings: JsonRecord,

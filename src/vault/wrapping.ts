@@ -1,4 +1,4 @@
-/** Response wrapping: Vault stores data and returns a single-use token for retrieving it. */
+/** Response wrapping: Vault keeps data behind a token that can be used once. */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { Field } from './decode.ts'
@@ -10,10 +10,7 @@ export interface Wrapped {
   readonly expiresAt: number
 }
 
-/**
- * Wraps data in a single-use token, which Vault's `default` policy allows. The wrapping token stays valid after the
- * token that created it expires.
- */
+/** Vault's `default` policy allows this. The wrapping token outlives the token that made it. */
 export async function wrapData(
   client: VaultRequester,
   data: Sensitive<Json>,
@@ -26,7 +23,7 @@ export async function wrapData(
   return { token: sensitive(info.at('token').string()), expiresAt }
 }
 
-/** Checks a wrapping token without consuming it. Throws 'vault-bad-request' if it has expired or was already used. */
+/** Checks a wrapping token without using it up. One that is used or expired is a VaultError 'vault-bad-request'. */
 export async function lookupWrapped(
   client: VaultRequester,
   token: Sensitive<string>,
@@ -35,7 +32,7 @@ export async function lookupWrapped(
   await ask(client, 'POST', 'sys/wrapping/lookup', { body: token.map((text) => ({ token: text })), signal })
 }
 
-/** Returns the wrapped data. The client must use the wrapping token as its token. */
+/** The client's token is the wrapping token. */
 export async function unwrapData(client: VaultRequester): Promise<Field> {
   return (await ask(client, 'POST', 'sys/wrapping/unwrap')).body.at('data')
 }

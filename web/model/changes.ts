@@ -1,4 +1,4 @@
-/** Builds the list of a hub's recent changes from the version history of its entries. Pure. */
+/** The recent changes of a hub, from the versions of its entries. Pure. */
 import { describeFields, describeVia } from '../../src/hub/change-authors.ts'
 import { MINUTE } from '../words.ts'
 import type { Entry, History, Written } from './entry.ts'
@@ -9,20 +9,17 @@ export interface Change {
   readonly action: 'created' | 'changed' | 'deleted'
   readonly at: number
   readonly by: string
-  /** The command that made the change. `via`, `by` and `fields` are empty if they were not recorded. */
+  /** The command. Empty, like `by` and `fields`, if it was not recorded. */
   readonly via: string
   readonly fields: string
 }
 
-/** A group of related changes, newest first. */
+/** Newest first. */
 export type Batch = readonly [Change, ...Change[]]
 
-/** The maximum time between two writes that count as part of the same command. */
+/** The longest pause between two writes of one command. */
 const MAX_GAP = 2 * MINUTE
-/**
- * The minimum number of entries in a batch. Smaller groups are listed change by change, so that the changed fields are
- * visible.
- */
+/** Fewer changes stay separate, so that each shows its fields. */
 const MIN_BATCH = 4
 
 interface Versioned {
@@ -31,10 +28,7 @@ interface Versioned {
   readonly history?: History | undefined
 }
 
-/**
- * Returns the changes in batches, newest first. A batch is what one user changed with one command (such as an apply) in
- * one environment.
- */
+/** Newest first. What one person did with one command in one environment, such as an apply, is one batch. */
 export function recentChanges(items: readonly Versioned[]): Batch[] {
   const runs: [Change, ...Change[]][] = []
   const open = new Map<string, Change[]>()
@@ -53,7 +47,7 @@ export function recentChanges(items: readonly Versioned[]): Batch[] {
     .sort((a, b) => b[0].at - a[0].at)
 }
 
-/** Returns the entries in a batch, without duplicates. A promotion writes several versions of the same entry. */
+/** Each once, because a promotion writes several versions of an entry. */
 export function entriesOf(batch: Batch): Entry[] {
   return [...new Set(batch.map(({ entry }) => entry))]
 }

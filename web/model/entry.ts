@@ -1,7 +1,4 @@
-/**
- * The web UI's model of an entry, without its values: where it is stored, where its fields are managed, and its
- * problems. Pure.
- */
+/** An entry as the page knows it without its values: where it lies, who decides its fields, what is wrong with it. Pure. */
 import type { ChangeRecord } from '../../src/hub/change-records.ts'
 import { checkConnectionId, checkVariableKey } from '../../src/airflow/ids.ts'
 import type { Catalog, CatalogEntry } from '../../src/hub/catalog-format.ts'
@@ -13,18 +10,15 @@ import { applyCommand } from '../words.ts'
 export type Kind = CatalogEntry['kind']
 export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
 
-/** The catalogs that the user can read. Hub-wide settings are taken from the first one. */
+/** Those that the person may read. What holds for the whole hub is taken from the first. */
 export type Catalogs = readonly [Catalog, ...Catalog[]]
 
 export interface Entry extends Pick<CatalogEntry, 'kind' | 'id' | 'path'> {
   readonly airflow: Catalog['airflow']
-  /** The catalog of the entry's project, if the user can read it. */
+  /** The catalog of its project, if the person may see that. */
   readonly catalog: Catalog | undefined
   readonly declared?: CatalogEntry
-  /**
-   * The project that shares this entry, read-only, with the project in `catalog`. With `teams: apart`, `path` points to
-   * a copy.
-   */
+  /** The project that shares it with that of `catalog`, which may only read it. With teams apart, `path` is a copy. */
   readonly sharedBy?: string | undefined
 }
 
@@ -36,14 +30,14 @@ export interface Written {
 
 export interface Version extends Written {
   readonly number: number
-  /** Who originally wrote this version and when, if it was copied here. */
+  /** Who first wrote it, if it was copied here. */
   readonly origin?: Written | undefined
   readonly state: 'there' | 'deleted' | 'destroyed'
-  /** Who deleted this version, and when. */
+  /** Who deleted it, and when. */
   readonly deletion?: Written | undefined
 }
 
-/** The current version of an entry, plus all its versions, newest first. */
+/** The current version, with all versions from the newest on. */
 export interface History extends Version {
   readonly versions: readonly Version[]
   readonly marks: CustomMetadata
@@ -74,13 +68,13 @@ export function hasOwnFolder({ teams }: Catalog, kind: Kind): boolean {
   return kind === 'secret' || teams === 'apart'
 }
 
-/** Returns whether a value meant for the `chosen` project would be written to another project's folder. */
+/** Whether a value that is meant for the project of `chosen` would be written to the folder of another. */
 export function isElsewhere({ kind, catalog }: Entry, chosen: Catalog): boolean {
   return hasOwnFolder(chosen, kind) && catalog?.vaultName !== chosen.vaultName
 }
 
 export function declaredElsewhere({ id, catalog }: Entry): string {
-  return `${id} is declared by project ${catalog?.project}. Choose that project or use another name.`
+  return `The project ${catalog?.project} declares ${id}. Choose that project, or another name.`
 }
 
 export function folderOf({ vault, vaultName, teams }: Catalog, kind: Kind): string {
@@ -89,10 +83,7 @@ export function folderOf({ vault, vaultName, teams }: Catalog, kind: Kind): stri
     : objectFolder(vault, kind, teams === 'apart' ? vaultName : undefined)
 }
 
-/**
- * Builds an entry in the catalog's project. `name` is the path under the folder: the id, or a service secret's name
- * without its project.
- */
+/** `name` is what follows the folder: the id, or the name of a secret without its project. */
 export function entryIn(catalog: Catalog, kind: Kind, name: string): Entry {
   return {
     kind,
@@ -107,7 +98,7 @@ export function nameOf({ kind, id }: Pick<Entry, 'kind' | 'id'>): string {
   return kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
 }
 
-/** Finds the project that owns an undeclared entry in a shared folder, first by its marks and then by its id prefix. */
+/** The project of an undeclared entry in a common folder: by its mark, else by how its id begins. */
 export function projectOf(catalogs: Catalogs, id: string, history: History | undefined): Catalog | undefined {
   const marked = history?.marks[PROJECT]
   return (
@@ -122,15 +113,12 @@ export function nameProblem(kind: Kind, name: string): string | undefined {
   return `This name cannot be used: ${kind === 'secret' ? '' : `${finding.text}; `}${finding.hint}.`
 }
 
-/** Returns whether plenum.yaml defines the entry's fields. */
+/** Whether plenum.yaml says which fields it has. */
 export function isDecided({ declared }: Entry): boolean {
   return declared?.external === false
 }
 
-/**
- * Returns the declared source of a field. A reference also covers its field's nested keys, and a `uri` reference covers
- * the whole connection.
- */
+/** A reference also decides all that lies below its field, and one for a URI decides the whole connection. */
 export function sourceOf({ declared, kind }: Entry, field: string): Reference | undefined {
   const found = Object.entries(declared?.fields ?? {}).find(([name]) => name === field || field.startsWith(`${name}.`))
   return found?.[1] ?? (kind === 'connection' ? declared?.fields['uri'] : undefined)
@@ -155,23 +143,20 @@ export function isWrittenByPlenum({ marks, number }: History): boolean {
   return writtenVersion(marks) === number
 }
 
-/**
- * Returns whether the stored value should match the catalog. It does not after drift, or after `plenum set` changed a
- * declared value, because that command does not update the catalog.
- */
+/** False after drift, and after `plenum set` has changed a declared value, which does not update the catalog. */
 export function matchesCatalog(history: History): boolean {
   return isWrittenByPlenum(history) && history.marks[PENDING_SET] === undefined
 }
 
 export interface Attention {
-  /** `bad` means that Airflow does not receive the entry's value. */
+  /** `bad`: Airflow does not get it. */
   readonly tone: 'warn' | 'bad'
   /** One word, for a table cell. */
   readonly label: string
   readonly text: string
 }
 
-/** Returns the problem to show for an entry, if any. `loss` is the reason why Airflow cannot use the entry. */
+/** `loss` is the reason why Airflow cannot use it. */
 export function attentionOf(
   env: string,
   entry: Entry,
@@ -184,7 +169,7 @@ export function attentionOf(
     return entry.declared && { tone: 'warn', label, text: `Declared, but ${label} in ${env}. ${fix}` }
   }
   if (loss !== undefined) {
-    const text = `Airflow cannot use this entry in ${env}: ${loss.replace(/, which [^"]*$/, '')}.`
+    const text = `Airflow cannot use it in ${env}: ${loss.replace(/, which [^"]*$/, '')}.`
     return { tone: 'bad', label: 'invalid', text }
   }
   if (!isDecided(entry) || isWrittenByPlenum(history)) return undefined

@@ -1,4 +1,4 @@
-/** Detects problems with shared entries and their copies, using only metadata. Pure. */
+/** What is wrong with the sharing of an entry, judged from metadata alone. Pure. */
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { objectFolder, SHARED } from '../../src/hub/layout.ts'
 import { copiedFrom, isCopy, isUnchangedCopy } from '../../src/hub/marks.ts'
@@ -6,38 +6,29 @@ import { applyCommand } from '../words.ts'
 import type { Attention, Entry, History } from './entry.ts'
 import { type Indexed, indexedVersion } from './published.ts'
 
-/**
- * How many recent versions to check. Older versions may have lost their change record, and would look as if they were
- * written outside Plenum.
- */
+/** Older versions may have lost their change record, and would seem to be written outside Plenum. */
 const RECORDED_VERSIONS = 5
 
-/**
- * The history of each copy, by path. The value is undefined if the copy does not exist. A path that is absent from the
- * map was not requested.
- */
+/** By path. Undefined for a copy that does not exist. One that is not in the map was not requested. */
 export type Copies = ReadonlyMap<string, History | 'hidden' | undefined>
 
-/** Returns the name of the team folder in the path of a connection or variable. */
+/** The name of the team's folder that has this path of a connection or variable. */
 function teamAt({ vault }: Catalog, kind: Entry['kind'], path: string): string {
   return kind === 'secret' ? '' : (path.slice(objectFolder(vault, kind).length + 1).split('/')[0] ?? '')
 }
 
-/** Returns the Vault name of the project that owns the original, or undefined if the entry is not a copy. */
+/** The name in Vault of the project that has the original. Undefined if this is no copy. */
 export function ownerOfCopy({ catalog, kind }: Entry, history: History | undefined): string | undefined {
   const original = history && copiedFrom(history.marks)
   return catalog && original !== undefined ? teamAt(catalog, kind, original) : undefined
 }
 
-/**
- * Returns the copies that were stale when this version was published to the index. Returns undefined if the version is
- * not in the index or its copies were not checked.
- */
+/** The copies that were stale when this version was published. Undefined if it was not, or they were not checked. */
 export function publishedStale(indexed: Indexed | undefined, history: History): readonly string[] | undefined {
   return indexedVersion(indexed?.row, history) && indexed?.row?.staleCopies
 }
 
-/** Returns the first problem with the copies at `paths`. Falls back to the index for a copy that is not in `copies`. */
+/** The first problem among the copies at `paths`. For one that is not in `copies`, the index decides. */
 export function copyIssue(
   {
     env,
@@ -52,7 +43,7 @@ export function copyIssue(
   const apply = applyCommand(env)
   for (const path of paths) {
     const team = teamAt(entry.catalog, entry.kind, path)
-    const its = `The copy for ${team === SHARED ? 'all teams' : team} in ${env}`
+    const its = `Its copy for ${team === SHARED ? 'all teams' : team} in ${env}`
     const stale = (text: string): Attention => ({ tone: 'bad', label: 'stale copy', text })
     const copy = copies.get(path)
     if (copy === 'hidden' || !copies.has(path)) {
@@ -70,13 +61,11 @@ export function copyIssue(
 }
 
 function isBehind(original: History, copy: History, path: string, indexed: Indexed | undefined): boolean {
-  // Prefer the index: publishing compares values, so a copy is not flagged when the original was rewritten with the
-  // same value.
+  // The publisher compares values, so it knows of an original that was rewritten with the same value.
   const published = publishedStale(indexed, original)
   if (indexed && published) return published.includes(path) && copy.at <= indexed.at
   if (copy.at < original.at) return true
-  // A newer copy can still be stale. A change to individual fields is also applied to the copy, but does not include
-  // earlier changes that the copy missed.
+  // A later change of single fields is repeated on the copy, and does not bring along an earlier one that it missed.
   const { newest, staleCopies } = indexed?.row ?? {}
   if (indexed === undefined || newest === undefined) return false
   const later = original.versions.slice(0, RECORDED_VERSIONS).filter(({ number }) => number > newest.version)
@@ -85,11 +74,11 @@ function isBehind(original: History, copy: History, path: string, indexed: Index
   return later.some(({ at, reported }, index) => reported === undefined && !isCopied(at, later[index - 1]?.at))
 }
 
-/** Returns the issue to show when a team's own entry has the same id as an entry that `owner` shares with the team. */
+/** For a team's own entry that has the id of one that `owner` shares with it. */
 export function hidingIssue(env: string, { kind, catalog }: Entry, owner: string): Attention {
   return {
     tone: 'bad',
     label: 'conflict',
-    text: `In ${env}, this entry hides the ${kind} that ${owner} shares with ${catalog?.project}, which blocks plenum apply. Save its values under another id, then delete it.`,
+    text: `In ${env} it hides the ${kind} that ${owner} shares with ${catalog?.project}, which blocks plenum apply. Save its values under another id, and delete it.`,
   }
 }

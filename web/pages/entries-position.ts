@@ -1,17 +1,16 @@
-/** Preserves the entry list's filters, scroll position and focused row while the user views an entry. */
+/** Keeps the list's filters, scroll position and focused row while the person looks at an entry. */
 import { useLayoutEffect } from 'preact/hooks'
 
 let left: { readonly path: string; readonly search: string; readonly top: number; readonly link: string } | undefined
 
 export function rememberPosition({ target, ctrlKey, metaKey, shiftKey }: MouseEvent): void {
   const link = target instanceof Element ? target.closest('a') : null
-  // With a modifier key the link opens in another tab or window, so there is no position to restore.
+  // With these keys the link opens elsewhere, and the list stays.
   if (link && !ctrlKey && !metaKey && !shiftKey)
     left = { path: link.pathname, search: location.search, top: scrollY, link: link.href }
 }
 
-// A plain link from the opened entry to the list acts like Back. Navigating to any other screen discards the saved
-// position.
+// A plain link from that entry to the list acts like Back. Any other screen ends the visit.
 addEventListener('popstate', () => {
   if (left === undefined || location.pathname === left.path) return
   if (location.pathname === '/ui/entries' && location.search === '')
@@ -26,7 +25,7 @@ export function useRestoredPosition(redraw: () => void): void {
     left = undefined
     scrollTo(0, top)
     redraw()
-    // Wait until the rows at this position are rendered and `Page` has focused the main element.
+    // After the rows at this position are rendered, and the frame has focused the screen.
     const timer = setTimeout(() => {
       const links = [...document.querySelectorAll<HTMLAnchorElement>('.entries a')]
       const row = links.find(({ href }) => href === link)?.closest('[role=row]')

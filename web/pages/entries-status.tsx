@@ -1,4 +1,4 @@
-/** Status notices that show how recent and how complete the entry list is. */
+/** Says how old and how complete the list is. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import { computedCount } from '../model/usage.ts'
 import { useNow } from '../parts/hooks.ts'
@@ -9,10 +9,7 @@ import { isPublishing } from '../vault/publishing.ts'
 import { agoText, applyCommand, entryCount, MINUTE } from '../words.ts'
 import type { Column, Row } from './entries-rows.ts'
 
-/**
- * Shows the age of the oldest version information in `rows` for each environment, and the age of the data published for
- * `env`.
- */
+/** The age of the oldest version among `rows` in each environment, and of what was published for `env`. */
 export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows: readonly Row[]; env: string }) {
   const now = useNow(MINUTE)
   const oldest = new Map(columns.flatMap((column) => (column.value ? [[column.env, column.value.readAt]] : [])))
@@ -26,9 +23,9 @@ export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows:
   }
   const ages = Array.from(oldest, ([where, at]) => ({ where, text: agoText(now - at) }))
   const indexes = columns.find((column) => column.env === env)?.value?.indexes.values() ?? []
-  // Every index stores the count for the whole hub folder, so use the maximum rather than the sum.
+  // Each index has the count of the whole folder.
   const lookups = Array.from(indexes, ({ index }) => (typeof index === 'string' ? 0 : computedCount(index))).reduce(
-    (max, count) => Math.max(max, count),
+    (most, count) => Math.max(most, count),
     0,
   )
   const isSame = ages.every(({ text }) => text === ages[0]?.text)
@@ -61,14 +58,14 @@ export function Gaps({
     absent.length > 0 && `No index is published for ${abridged(absent, 3)} in ${env}, so some details are unknown.`,
     damaged.length > 0 && `The index of ${abridged(damaged, 3)} in ${env} is damaged and was ignored.`,
     unchecked > 0
-      ? `${entryCount(unchecked)} in ${env} changed since the last apply and may be out of date here. Click Refresh to check.`
+      ? `Not checked in ${env}: ${entryCount(unchecked)} that changed since the last apply. Refresh checks them.`
       : isBehind &&
-        `Many entries in ${env} changed since the last apply, and some may be out of date here. Click Refresh to check.`,
+        `Many entries in ${env} changed since the last apply, and some may be out of date. Refresh checks them.`,
   ].filter(Boolean)
   const warnings = [
     ...ignored,
     ...unlisted.map(
-      (folder) => `Cannot list ${folder} in ${env}, so undeclared entries may be missing. Run plenum list to see them.`,
+      (folder) => `${folder} in ${env} cannot be listed, so undeclared entries may be missing. Use plenum list.`,
     ),
   ]
   return (

@@ -1,7 +1,4 @@
-/**
- * The virtualized table of entries. All lines have the same height, so only the lines near the viewport need to be
- * rendered.
- */
+/** The table of the list. All lines have one height, so only those near the view are in the document. */
 import { useMemo, useRef } from 'preact/hooks'
 import { nameOf } from '../model/entry.ts'
 import { useRedraw, useWindowEvent } from '../parts/hooks.ts'
@@ -15,12 +12,9 @@ import { type Column, type Row, sharingText } from './entries-rows.ts'
 
 const DETAILS = { host: 'Host', usage: 'Used by', rotation: 'Next rotation', source: 'Source', by: 'Changed by' }
 
-/**
- * The number of extra lines rendered above and below the viewport, so that keyboard navigation always finds the next
- * row.
- */
+/** Lines above and below the view, so that the keys always find a next one. */
 const MARGIN = 12
-/** The width of the "shared" tag, in characters. */
+/** The width of the tag "shared", in characters. */
 const TAG_WIDTH = 8
 
 interface TableProps {
@@ -29,18 +23,18 @@ interface TableProps {
   /** The environment whose details are shown. */
   readonly env: string
   readonly showsIssues: boolean
-  /** The rows whose versions must be loaded for the active filter. Defaults to the visible rows. */
+  /** The rows whose versions a filter needs. Default: those in view. */
   readonly needed: readonly Row[] | undefined
   readonly selected: ReadonlySet<string>
   readonly isSelectable: (row: Row) => boolean
   readonly onSelect: (key: string) => void
-  readonly onFetched: () => void
+  readonly onLearnt: () => void
 }
 
 const groupOf = (row: Row | undefined) => row && `${row.project} ${row.match ?? ''}`
 
 export function EntriesTable(props: TableProps) {
-  const { columns, rows, env, showsIssues, needed, selected, isSelectable, onSelect, onFetched } = props
+  const { columns, rows, env, showsIssues, needed, selected, isSelectable, onSelect, onLearnt } = props
   const lines = useMemo(
     () =>
       rows.flatMap((row, index) =>
@@ -48,12 +42,12 @@ export function EntriesTable(props: TableProps) {
       ),
     [rows],
   )
-  // The name column's width never shrinks, so that the columns do not move during a search.
+  // It never shrinks, so that the columns stay in place during a search.
   const longest = useRef(0)
   longest.current = useMemo(
     () =>
       rows.reduce(
-        (max, { entry }) => Math.max(max, nameOf(entry).length + (sharingText(entry) ? TAG_WIDTH : 0)),
+        (most, { entry }) => Math.max(most, nameOf(entry).length + (sharingText(entry) ? TAG_WIDTH : 0)),
         longest.current,
       ),
     [rows],
@@ -69,7 +63,7 @@ export function EntriesTable(props: TableProps) {
     Math.min(lines.length - count, Math.floor((scrollY - (frame.current?.offsetTop ?? 0)) / height) - MARGIN),
   )
   const near = lines.slice(first, first + count)
-  const error = useCompletion(needed ?? near.flatMap(({ row, isHead }) => (isHead ? [] : row)), onFetched)
+  const error = useCompletion(needed ?? near.flatMap(({ row, isHead }) => (isHead ? [] : row)), onLearnt)
   return (
     <>
       <Pending of={{ value: rows, error }} />

@@ -1,6 +1,4 @@
-/**
- * The Entries screen: all entries of the hub in one table, with a column for each environment. It never reads a value.
- */
+/** Entries: the whole hub in one table, with a column for each environment. No value is read for it. */
 import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { addressOf, parameter, setParameter } from '../address.ts'
@@ -22,11 +20,11 @@ import { NewEntry } from './new-entry.tsx'
 import { Paste } from './paste.tsx'
 
 interface Batch {
-  readonly verb: 'Save' | 'Delete' | 'Undelete'
+  readonly verb: 'Save' | 'Delete' | 'Bring back'
   readonly writes: readonly Write[]
 }
 
-const PAST = { Save: 'saved', Delete: 'deleted', Undelete: 'undeleted' }
+const PAST = { Save: 'saved', Delete: 'deleted', 'Bring back': 'brought back' }
 
 const FILTERS = [
   ['', 'All'],
@@ -40,11 +38,11 @@ export function Entries() {
   const [done, setDone] = useState<Batch>()
   const { columns, isLoading, reload } = useColumns()
   const { refresh, progress, error } = useRefresh(reload)
-  const [fetchCount, onFetched] = useRedraw()
-  const all = useMemo(() => rowsOf(columns), [fetchCount, ...columns.map(({ value }) => value)])
+  const [learnt, onLearnt] = useRedraw()
+  const all = useMemo(() => rowsOf(columns), [learnt, ...columns.map(({ value }) => value)])
   const env = signedIn().find((one) => one === parameter('env')) ?? defaultEnvironment()
   const find = parameter('find')
-  // Links from earlier releases use `show=look` for the Issues filter.
+  // `look` is the name in links from earlier releases.
   const show = FILTERS.find(([name]) => name === parameter('show').replace(/^look$/, 'issues'))?.[0] ?? ''
   const found = useMemo(() => search(all, find), [all, find])
   const views = useMemo(() => filtered(found), [found])
@@ -120,9 +118,9 @@ export function Entries() {
           {done.verb === 'Delete' && (
             <Button
               look="link"
-              onClick={() => setReview({ verb: 'Undelete', writes: done.writes.map(({ seen }) => takingBack(seen)) })}
+              onClick={() => setReview({ verb: 'Bring back', writes: done.writes.map(({ seen }) => takingBack(seen)) })}
             >
-              Undo
+              Take back
             </Button>
           )}
         </Notice>
@@ -175,7 +173,7 @@ export function Entries() {
         needed={show === '' ? undefined : found}
         selected={selected}
         isSelectable={(row) => ENVIRONMENTS.some((one) => mayWrite(one, row))}
-        onFetched={onFetched}
+        onLearnt={onLearnt}
         onSelect={(key) =>
           setSelected(new Set(selected.has(key) ? [...selected].filter((one) => one !== key) : [...selected, key]))
         }
@@ -198,8 +196,8 @@ export function Entries() {
       )}
       {columns.some(({ value }) => value?.isWhole === false && !value.isPreview) && (
         <p class="quiet">
-          You do not have permission to list the folders that all projects share. Undeclared entries that were added
-          outside Plenum since the last apply are not shown. Use Lookup to find them.
+          You cannot list the folders that all projects share, so undeclared entries that were added outside Plenum
+          since the last apply are not shown. Lookup finds them.
         </p>
       )}
       {dialog === 'new' && <NewEntry places={writable} onClose={() => setDialog(undefined)} />}

@@ -1,4 +1,4 @@
-/** An entry's form: its field rows and the "Add a field" dialog. */
+/** The form of an entry: its rows, and the dialog that adds one. */
 import { useState } from 'preact/hooks'
 import { formOf } from '../../src/airflow/connection-types.ts'
 import { joinFieldPath } from '../../src/hub/field-path.ts'

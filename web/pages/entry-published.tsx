@@ -1,7 +1,4 @@
-/**
- * Shows the information that `plenum apply` published about an entry (the DAGs that use it and its rotation status),
- * and how old it is.
- */
+/** What `plenum apply` has published about an entry: the DAGs that use it, and its rotation. Both show their age. */
 import { groupBy } from '../../src/base/collections/groups.ts'
 import { plural } from '../../src/base/text/plural.ts'
 import type { IndexedRotation, IndexedUse } from '../../src/hub/entry-index.ts'
@@ -29,7 +26,7 @@ export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
         <p class="quiet">
           Not known.{' '}
           {indexed?.usesAt === null ? (
-            'plenum apply has not found any DAG code in the hub’s folder.'
+            'No apply has found DAG code in the hub’s folder.'
           ) : (
             <>
               The next <code>{applyCommand(env)}</code> scans the DAG code for this entry.
@@ -63,7 +60,7 @@ export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
       )}
       {indexed.row?.useTotals && (
         <p class="quiet">
-          This list is truncated. <code>plenum uses</code> shows all {indexed.row.useTotals.uses} uses.
+          This list is cut short. <code>plenum uses</code> shows all {indexed.row.useTotals.uses} uses.
         </p>
       )}
       {caveats.length > 0 && <p class="quiet">{caveats.join(' ')}</p>}
@@ -86,7 +83,7 @@ export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
   )
 }
 
-/** Formats uses as one string per file, such as `dags/load.py:5, 9`. */
+/** `dags/load.py:5, 9` for each file. */
 function placesText(uses: readonly IndexedUse[]): string[] {
   return Array.from(
     groupBy(uses, ({ file }) => file),
@@ -102,11 +99,11 @@ const METHODS = {
   mysql: 'in MySQL',
   generate: 'generated',
   command: 'by a command',
-  hand: 'manually',
+  hand: 'by hand',
 } as const
 
 const LOGINS: Readonly<Record<LoginState, readonly [text: string, tone?: string]>> = {
-  works: ['Passed its last test'],
+  works: ['Accepted at its last test'],
   expiring: ['Expires before the next rotation', 'warn'],
   stale: ['Rejected by the provider', 'bad'],
   untested: ['Not tested since the last change', 'warn'],
@@ -118,14 +115,13 @@ export function Rotation({ seen, indexed }: PublishedProps) {
   const row = indexed?.row
   const rule = entry.declared?.rotate ?? row?.rotation
   if (rule === undefined) {
-    // Older releases published no index, and their catalogs may not include rotation rules.
+    // The catalogs of releases that published no index may lack the rules.
     const text = isDecided(entry) && indexed === undefined ? 'Not known until the next apply' : 'No rule'
     return <Section title="Rotation" aside={<span class="quiet">{text}</span>} />
   }
   const state = row?.rotation?.state
   const login = loginOf(seen, rule, indexed)
-  // Ignore the login state in the index. The login is shown on its own line, using the entry's metadata, which is more
-  // recent.
+  // The login has its own line, from the metadata, which is newer than the index.
   const next = nextRotation(
     row && { ...row, rotation: { ...rule, state: state && { ...state, login: null } } },
     history,
@@ -173,7 +169,7 @@ export function Rotation({ seen, indexed }: PublishedProps) {
           text={`plenum rotate ${name}${needsCheck ? ` --check${rule.by === 'hand' ? ' --tested' : ''}` : ''} -e ${env}`}
         />
       )}
-      {needsCheck && rule.by === 'hand' && <small>Test the value yourself before you run this command.</small>}
+      {needsCheck && rule.by === 'hand' && <small>Run it after you have tested the value yourself.</small>}
       {!status && (
         <small>
           {state ? (
@@ -182,7 +178,7 @@ export function Rotation({ seen, indexed }: PublishedProps) {
               {isChanged && '. The entry has changed since, so the dates may be out of date.'}
             </>
           ) : (
-            'The rotation status has not been published yet.'
+            'No rotation state is published yet.'
           )}
         </small>
       )}
@@ -194,7 +190,7 @@ function loginOf({ history }: Seen, { by }: IndexedRotation, indexed: Indexed | 
   if (by === 'generate' || history?.state !== 'there') return undefined
   const mark = readLoginMark(history.marks)
   if (mark) return mark.version === history.number ? mark.state : 'untested'
-  // Earlier releases did not write the login mark, so fall back to the index.
+  // Earlier releases wrote no mark.
   const published = indexed?.row?.rotation?.state?.login ?? undefined
   return published && (indexedVersion(indexed?.row, history) ? published : 'untested')
 }

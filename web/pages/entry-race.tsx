@@ -1,7 +1,4 @@
-/**
- * Resolves an edit conflict. Shows the other user's changes next to this user's, and asks for a choice only where both
- * changed the same field.
- */
+/** A lost race: the other person's changes beside the own, field by field. Only what both have changed needs a choice. */
 import { useState } from 'preact/hooks'
 import { RENAMED_FROM } from '../../src/hub/marks.ts'
 import { entryAddress } from '../address.ts'
@@ -18,7 +15,7 @@ import { timeText } from '../words.ts'
 
 export interface Race {
   readonly now: Seen
-  /** The other user's changes. Undefined if the two versions cannot be read. */
+  /** Undefined if the two versions cannot be read. */
   readonly theirs: Changes | undefined
   readonly renamedTo?: Entry | undefined
 }
@@ -33,10 +30,7 @@ export async function readRace(before: Seen, mayRead: boolean): Promise<Race> {
   return { now, theirs: both && changesBetween(...both) }
 }
 
-/**
- * Finds the entry that a deleted entry was renamed to. This needs a search, because a rename is recorded only on the
- * new entry.
- */
+/** A rename marks only the new entry. */
 async function findRenamed({ env, entry, history }: Seen): Promise<Entry | undefined> {
   if ((history?.deletion?.reported?.via ?? 'rename') !== 'rename') return undefined
   forgetCatalogs(env)

@@ -1,7 +1,4 @@
-/**
- * The `/ui/` route: redirects to the overview if something needs attention, and to the entry list otherwise. Shows no
- * content until it has decided.
- */
+/** `/ui/`: opens the overview if something needs attention, and the list otherwise. It shows nothing until it knows. */
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { replace } from '../address.ts'
 import { useWindowEvent } from '../parts/hooks.ts'
@@ -14,12 +11,9 @@ import { checkStatus, hasProblems, readPublishedStatus } from '../vault/status.t
 import { rowsOf } from './entries-rows.ts'
 import { findGaps, findIssues, troubledBy } from './overview-findings.ts'
 
-/** How long to wait for the remaining checks after the first environment has loaded, before opening the entry list. */
+/** How long the list waits for the other checks, once it has an environment to show. */
 const GRACE_MS = 600
-/**
- * The largest hub that gets a live status check. The check sends one request per entry, which would slow down the entry
- * list.
- */
+/** The live status costs a request for each entry, which would slow down the list of a larger hub. */
 const MAX_LIVE_ENTRIES = 500
 
 export function Home() {
@@ -32,7 +26,7 @@ export function Home() {
       if (isOpen) replace(address)
       isOpen = false
     }
-    // Support links from releases that had no overview, such as `/ui/?find=…`.
+    // Links from before the overview, such as `/ui/?find=…`.
     if (location.search !== '') queueMicrotask(() => open(`/ui/entries${location.search}`))
     else {
       const onLoaded = () => void setTimeout(() => open('/ui/entries'), GRACE_MS)
@@ -60,16 +54,12 @@ async function needsAttention(env: string, onLoaded: () => void, signal: AbortSi
     const isLive = isLocal && rows.length <= MAX_LIVE_ENTRIES
     return hasProblems(await (isLive ? checkStatus(env, 'live', signal) : readPublishedStatus(env)))
   } catch (error) {
-    // Open the overview, which repeats these requests and shows the error. A missing role or an expired session is not
-    // a problem with the hub.
+    // The overview makes the same requests, and shows their failure. A missing role is no fault of the hub.
     return !isRefusal(error, 'denied', 'ended')
   }
 }
 
-/**
- * The header link to the overview. If a check finds a problem after the entry list has opened, the link shows a dot
- * until the overview is visited.
- */
+/** Has a dot if a check found something after the list had opened, until the overview is visited. */
 export function OverviewLink({ isCurrent }: { isCurrent: boolean }) {
   const [hasNews, setNews] = useState(false)
   useWindowEvent('attention', () => setNews(!isCurrent))

@@ -1,7 +1,4 @@
-/**
- * Shows the `plenum status` result for one environment. A section that is out of date or was not checked is never shown
- * as OK.
- */
+/** What `plenum status` says about one environment. A section that is old or was not checked never looks ok. */
 import { useEffect, useState } from 'preact/hooks'
 import { plural } from '../../src/base/text/plural.ts'
 import type { DatedSection, SectionName, StatusFinding } from '../../src/hub/status-format.ts'
@@ -13,9 +10,9 @@ import { sessions } from '../vault/session.ts'
 import { checkStatus, readPublishedStatus, type Status } from '../vault/status.ts'
 import { agoText, DAY, MINUTE, timeText } from '../words.ts'
 
-/** A passing result that is older than this is shown as not checked. */
+/** After this, what was in order no longer counts as checked. */
 const MAX_AGE = DAY
-/** A section with more findings than this is collapsed, so that the lists below the cards stay visible. */
+/** More than this are folded, so that the lists below the cards stay in view. */
 const MAX_FINDINGS = 2
 
 const TITLES: Readonly<Record<SectionName, string>> = {
@@ -38,14 +35,11 @@ const MARKS = {
 
 export interface StatusLoad extends Loaded<Status | undefined> {
   readonly isBusy: boolean
-  /** Runs the full check, which also reads values. */
+  /** Runs the check that reads values. */
   readonly checkFully: () => void
 }
 
-/**
- * Loads an environment's status, and reloads it when `round` changes. Values are read only once per call of
- * `checkFully`.
- */
+/** `round` repeats the check. Values are read only once for each press of the button. */
 export function useStatus(env: string, round: number): StatusLoad {
   const token = sessions.get(env)?.token
   const [run] = useState({ source: 'live' as 'live' | 'full', isBusy: false, stop: new AbortController() })
@@ -67,7 +61,7 @@ export function useStatus(env: string, round: number): StatusLoad {
     Object.assign(run, { source: 'full', isBusy: true })
     reload()
   }
-  // After a failure, hide the previous result because it is no longer current.
+  // After a failure the earlier result is no longer the current one.
   return { value: error === undefined ? value : undefined, error, isBusy: run.isBusy, checkFully }
 }
 
@@ -108,7 +102,7 @@ export function StatusCard({ env, status }: { env: string; status: StatusLoad })
           )}
           {!isLive && (
             <p>
-              <small>To see the current status and any drift, run</small> <Command text={`plenum status -e ${env}`} />
+              <small>For the current state, and for drift:</small> <Command text={`plenum status -e ${env}`} />
             </p>
           )}
         </>
@@ -126,7 +120,7 @@ function Section({
   now,
   showsAge,
 }: DatedSection & { now: number; showsAge: boolean }) {
-  // Treat a timestamp in the future as out of date, because the real age is unknown.
+  // A time in the future says nothing about the age.
   const isOld = now - at > MAX_AGE || at - now > 5 * MINUTE
   const problems = findings.filter((one) => one.state === 'problem').length
   return (

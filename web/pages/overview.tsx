@@ -1,7 +1,4 @@
-/**
- * The Overview screen: shows problems in the environments that the user is signed in to, and lists what could not be
- * checked.
- */
+/** The overview: what needs attention in the environments that the person is signed in to, and what was not checked. */
 import { useMemo, useState } from 'preact/hooks'
 import { plural } from '../../src/base/text/plural.ts'
 import { recentChanges } from '../model/changes.ts'
@@ -34,7 +31,7 @@ export function Overview() {
     for (const env of ENVIRONMENTS) forgetCatalogs(env)
     nextRound()
   })
-  // Load each environment separately, so that a slow one does not delay the others.
+  // Each environment loads by itself, so that a slow one does not hold up the others.
   const all = ENVIRONMENTS.map((env) => {
     const load = async () => (sessions.has(env) ? readInventory(env) : undefined)
     const { value, error, reload } = useLoad(load, [sessions.get(env)?.token, round])
@@ -93,7 +90,7 @@ export function Overview() {
               : unconfirmed.length > 0
                 ? ['quiet', `No problems found as of ${agoText(now - oldestOf(unconfirmed))}`]
                 : ['good', 'No problems found in what was checked']
-  // An environment that failed to load gets no card. The banner above the cards shows its error.
+  // The banner above the cards has the reason.
   const cards = columns.filter(({ error, status }) => error === undefined || status.value !== undefined)
   return (
     <div class="overview">
@@ -134,7 +131,7 @@ export function Overview() {
         ))}
       </div>
       {isUnread ? (
-        <p class="quiet">No entries were checked.</p>
+        <p class="quiet">No entry was checked.</p>
       ) : (
         <div class="halves">
           <div>
@@ -145,11 +142,11 @@ export function Overview() {
                   {plural(missing.length, 'declared entry is', 'declared entries are')} missing: see below.
                 </p>
               ) : (
-                issues.length === 0 && none('No issues found.')
+                issues.length === 0 && none('No entry has an issue.')
               )}
             </Panel>
             <Panel title="Missing entries" count={gaps.length + needs.length}>
-              {gaps.length + needs.length === 0 && none('No missing entries.', lacksNeeds)}
+              {gaps.length + needs.length === 0 && none('No entry is missing.', lacksNeeds)}
               <Lines
                 of={[...missing, ...needs, ...gaps.slice(missing.length)]}
                 line={(one) => (Array.isArray(one) ? gapLine(one) : needLine(one))}
@@ -178,8 +175,8 @@ export function Overview() {
                   ),
                 )}
                 <li>
-                  Whether connections work, and whether Airflow can read them. Run <code>plenum test --all</code> and{' '}
-                  <code>plenum verify</code> to check.
+                  Whether connections work, and whether Airflow can read them. <code>plenum test --all</code> and{' '}
+                  <code>plenum verify</code> check that.
                 </li>
               </ul>
             </Panel>
@@ -212,15 +209,15 @@ function Unchecked({ env, inventory, items, unconfirmed }: UncheckedProps) {
           {oldest > 0
             ? `, last seen ${agoText(Date.now() - oldest)}. Later changes outside Plenum are not shown.`
             : '.'}{' '}
-          Click Refresh to check now.
+          Refresh checks them now.
         </li>
       )}
       {denied.length > 0 && (
         <li>
-          {env}: {entryCount(denied.length)} that you do not have permission to see.
+          {env}: {entryCount(denied.length)} that you may not see.
         </li>
       )}
-      {inventory.isAsApplied && <li>{env}: entries added to or removed from plenum.yaml since the last apply.</li>}
+      {inventory.isAsApplied && <li>{env}: what was added to plenum.yaml or removed from it since its last apply.</li>}
       {ofDags && (
         <li>
           {env}: {ofDags}

@@ -1,7 +1,4 @@
-/**
- * Tests a connection from the machine that runs a local `plenum ui`. If the web UI is not local, it shows the command
- * to run instead.
- */
+/** Tests one connection from the machine of a local `plenum ui`. Elsewhere it shows the command. */
 import { useEffect, useState } from 'preact/hooks'
 import { shellQuote } from '../../src/airflow/settings.ts'
 import type { UiTestResult } from '../../src/hub/ui-format.ts'
@@ -25,10 +22,7 @@ const HEADINGS = {
   untested: ['warn', 'Not tested'],
 } as const
 
-/**
- * The "Test" button and its result. Pass the entry's version as `key`, so that the result is cleared when the value
- * changes.
- */
+/** Give it the entry's version as its `key`, so that a result does not outlive the value that was tested. */
 export function ConnectionTest({ env, entry }: Props) {
   if (entry.kind !== 'connection') return null
   if (isLocal) return <LocalTest key={`${env}/${entry.path}`} env={env} entry={entry} />
@@ -45,7 +39,7 @@ interface Tested extends UiTestResult {
   readonly testedAt: number
 }
 
-/** Also compares the time, because version numbers restart when a path is removed and created again. */
+/** A number alone is not enough: a path can be removed and created again. */
 function isSameVersion(one: History, other: History | undefined): boolean {
   return other?.state === 'there' && one.number === other.number && one.at === other.at
 }
@@ -64,7 +58,7 @@ function LocalTest({ env, entry }: Props) {
     const isCurrent = version !== undefined && isSameVersion(version, await readHistory(env, entry.path))
     setResult(isCurrent ? { ...outcome, version, testedAt: Date.now() } : 'outdated')
   }
-  // The entry may have been changed while the window was in the background, for example from a terminal.
+  // Somebody may have changed the entry meanwhile, for example in a terminal.
   useWindowEvent('focus', () => {
     if (typeof result === 'object')
       recheck.run(async () => {

@@ -1,4 +1,4 @@
-/** Wrappers for native form controls, with the attributes that they use throughout the web UI. */
+/** The browser's own controls, with the attributes that they have everywhere on this page. */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
 
@@ -6,15 +6,15 @@ export interface Around {
   readonly children?: ComponentChildren
 }
 
-/** Attributes that prevent the browser from sending typed text to spell-check, translation and autofill services. */
+/** Services for spelling, translation and filling in would get what is typed. */
 export const PRIVATE = { autocomplete: 'off', autocapitalize: 'off', spellcheck: false, translate: false } as const
 
 interface ButtonProps extends Around {
-  /** If omitted, the button submits its form. */
+  /** Without it, the button submits its form. */
   readonly onClick?: () => void
   readonly look?: 'main' | 'link'
   readonly label?: string
-  /** The keyboard shortcut that activates the button. */
+  /** The key that presses it. */
   readonly shortcut?: string
   readonly isBusy?: boolean
 }
@@ -58,7 +58,7 @@ interface FieldProps extends Control<string> {
   readonly hint?: string | undefined
   readonly isOptional?: boolean
   readonly isSecret?: boolean
-  /** The `autocomplete` value, which tells a password manager what it may fill in. */
+  /** What a password manager may fill in. */
   readonly fill?: 'username' | 'current-password' | 'new-password' | 'off'
 }
 
@@ -69,8 +69,7 @@ export function Field({ label, value, onChange, hint, isOptional, isSecret, fill
       <label for={id}>{label}</label>
       <input
         {...PRIVATE}
-        // Use `type="password"` only for sign-in passwords, because the browser offers to save anything typed into such
-        // a field.
+        // The browser would offer to store whatever stands in a field of the type password.
         {...(fill.endsWith('password') ? { type: 'password' } : { type: 'text' })}
         class={isSecret ? 'masked' : undefined}
         id={id}
@@ -118,7 +117,7 @@ export function Select<Value extends string>({
   )
 }
 
-/** A segmented control: a row of buttons with one selected. */
+/** A row of buttons of which one is pressed. */
 export function Choice<Value>({
   label,
   value,

@@ -1,4 +1,4 @@
-/** Overlays: a modal dialog and a menu. Both return the focus to the element that opened them. */
+/** What lies over the page: a modal dialog, and a menu. Both give the focus back to where they were opened. */
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
 import { confirmDiscard, LEAVE } from '../address.ts'
 import type { Around } from './controls.tsx'
@@ -6,10 +6,7 @@ import { useWindowEvent } from './hooks.ts'
 
 const TEXT_FIELD = 'textarea, input:not([type=checkbox], [type=radio])'
 
-/**
- * A modal dialog. Esc closes it only if `onClose` is set. After text has been typed into it, Esc and navigation ask for
- * confirmation.
- */
+/** Without `onClose`, Esc does not close it. Once text is typed into it, Esc and leaving the screen ask first. */
 export function Dialog({ title, onClose, children }: Around & { title: string; onClose?: (() => void) | undefined }) {
   const id = useId()
   const dialog = useRef<HTMLDialogElement>(null)
@@ -36,7 +33,7 @@ export function Dialog({ title, onClose, children }: Around & { title: string; o
         event.preventDefault()
         dismiss()
       }}
-      // Browsers close the dialog on a repeated Esc even if the event is cancelled, so reopen it.
+      // Browsers do not let a page cancel a repeated Esc.
       onClose={({ currentTarget }) => {
         if (!currentTarget.isConnected) return
         currentTarget.showModal()

@@ -1,4 +1,4 @@
-/** Small status components: an age, an environment tag, a command, an error and a loading indicator. */
+/** Small things that tell: an age, an environment, a command, a failure, and that something is on its way. */
 import { useEffect, useState } from 'preact/hooks'
 import type { Version } from '../model/entry.ts'
 import { isRefusal } from '../vault/request.ts'
@@ -33,13 +33,13 @@ export function Notice({ tone, children }: Around & { tone?: 'warn' | 'bad' }) {
   )
 }
 
-/** A button that copies `text` to the clipboard. Do not use it for secrets. */
+/** For text that is no secret. */
 function Copy({ text, children }: Around & { text: string }) {
   const [outcome, setOutcome] = useState<string>()
   const copy = () =>
     void navigator.clipboard.writeText(text).then(
       () => setOutcome('Copied'),
-      () => setOutcome('The browser blocked copying'),
+      () => setOutcome('The browser refused to copy'),
     )
   return (
     <Button look="link" onClick={copy}>
@@ -71,20 +71,15 @@ export function Trouble({ error, owner, children }: Around & { error: unknown; o
         {messageOf(error)} {isDenied && owner && `The entry belongs to ${owner}.`} {children}
       </span>
       {isDenied && (
-        <Copy
-          text={`Please give me access to the hub ${site.hub}. ${location.href} shows this error: ${messageOf(error)}`}
-        >
-          Copy access request
+        <Copy text={`Please give me access in the hub ${site.hub}. ${location.href} tells me: ${messageOf(error)}`}>
+          Copy a request for access
         </Copy>
       )}
     </Notice>
   )
 }
 
-/**
- * Shows a loading indicator, or the error if loading failed. The indicator appears after a short delay, to avoid
- * flicker.
- */
+/** Stands where something is loaded. A short wait shows nothing, so that the page does not flicker. */
 export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
   const [isLate, setLate] = useState(false)
   useEffect(() => {
@@ -92,7 +87,11 @@ export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
     return () => clearTimeout(timer)
   }, [])
   if (error !== undefined)
-    return <Trouble error={error}>{isRefusal(error, 'away') && `Retrying every ${ASK_AGAIN_AFTER / 1000} s.`}</Trouble>
+    return (
+      <Trouble error={error}>
+        {isRefusal(error, 'away') && `The page asks again every ${ASK_AGAIN_AFTER / 1000} s.`}
+      </Trouble>
+    )
   return value === undefined && isLate ? (
     <div class="bars" role="status" aria-label="Loading">
       <i />
@@ -102,7 +101,7 @@ export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
   ) : null
 }
 
-/** Renders a CLI message, formatting text between backticks as code. */
+/** A message of the command line, in which backticks mark commands. */
 export function Prose({ text }: { text: string }) {
   return <>{text.split('`').map((part, index) => (index % 2 === 1 ? <code>{part}</code> : part))}</>
 }

@@ -1,4 +1,4 @@
-/** A one-line description of each role. */
+/** What each role allows, in one line. */
 import { PERSON_ROLES, type PersonRole } from '../../src/hub/people-roles.ts'
 
 export const ROLE_TEXT: Readonly<Record<PersonRole, string>> = {

@@ -1,7 +1,4 @@
-/**
- * Reads which roles, users and groups have which Vault policies, as far as the current user can see. Policies are
- * evaluated with the embedded server's ACL code.
- */
+/** Who holds which policies in a Vault, as far as the person may see it. The server's own code judges the policies. */
 import { aclOf, holderFolders } from '../../src/core/access/rights.ts'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { AUTH_MOUNT, namePrefix, POLICIES } from '../../src/hub/access-policies.ts'
@@ -21,21 +18,18 @@ export interface Holder {
   readonly kind: string
   readonly isPlenums: boolean
   readonly acl: Acl
-  /**
-   * False if the holder or one of its policies could not be read or parsed. Its real permissions may then differ from
-   * `acl`.
-   */
+  /** False if it, or one of its policies, could not be judged. It may then have other rights than `acl` says. */
   readonly isKnown: boolean
   readonly oldest: SecretId | undefined
 }
 
 interface SecretId {
   readonly madeAt: number
-  /** The expiry time. Zero or negative if the secret ID never expires. */
+  /** Not above 0 for one that never ends. */
   readonly endsAt: number
 }
 
-/** Reads and parses a policy. Returns its source text if parsing fails, or undefined if the user cannot read it. */
+/** Returns the text of a policy that does not parse, and undefined for one that the person may not read. */
 export async function readPolicy(env: string, name: string): Promise<Policy | string | undefined> {
   const text = await ask<{ policy: string }>(env, 'GET', `${POLICIES}/${name}`)
     .catch(expecting('absent'))
@@ -48,10 +42,7 @@ export async function readPolicy(env: string, name: string): Promise<Policy | st
   }
 }
 
-/**
- * Reads all policy holders and their permissions. Returns undefined if the user cannot list policies. `closed` lists
- * the paths that could not be read.
- */
+/** Undefined without the right to list policies. `closed` has the paths that could not be read. */
 export async function readAccess(env: string) {
   if ((await list(env, POLICIES).catch(expecting('denied'))) === undefined) return undefined
   const closed: string[] = []

@@ -1,4 +1,4 @@
-/** Lists users and plans access changes as the signed-in user, with the same steps as `plenum people`. */
+/** Lists people and plans changes of their access with the steps of `plenum people`, as the signed-in person. */
 import { CommandError } from '../../src/base/findings/failure.ts'
 import { unlessDenied } from '../../src/core/apply/index.ts'
 import { newEvent, type Revocation } from '../../src/core/backups/revocation-events.ts'
@@ -23,7 +23,7 @@ export interface Warning {
 }
 
 export interface PeoplePlan extends PersonPlan {
-  /** Running the plan's steps can append more warnings. */
+  /** Grows while the steps are taken. */
   readonly warnings: readonly Warning[]
 }
 
@@ -47,10 +47,7 @@ async function peopleVault(env: string, warnings: Warning[] = []): Promise<Peopl
   }
 }
 
-/**
- * Loads the data for the People screen. `people` and `signedIn` are `hidden` if the user has no permission to list
- * them.
- */
+/** `people` and `signedIn` are `hidden` without the permission to list them. */
 export async function readPeopleScreen(env: string) {
   const at = await peopleVault(env)
   const anyUser = `auth/${site.userpass}/users/~`
@@ -73,7 +70,7 @@ export async function readPeopleScreen(env: string) {
   }
 }
 
-/** Plans an access change without applying it. */
+/** Changes nobody's access. */
 export async function planRequest(env: string, request: PeopleRequest): Promise<PeoplePlan> {
   const warnings: Warning[] = []
   const at = await peopleVault(env, warnings)
@@ -97,14 +94,11 @@ export async function planRequest(env: string, request: PeopleRequest): Promise<
 
 function refuseAdministrator(_: unknown, name: string): never {
   throw new CommandError('people-needs-administrator', `${name} is a cluster administrator`, {
-    hint: 'finding their tokens and invite links requires the audit log, which the web UI cannot read',
+    hint: 'their tokens and invite links are found in the audit log, which the web UI cannot read',
   })
 }
 
-/**
- * Adds a removal to the revocation log in Vault. Unlike the CLI, it does so even if Vault has no record of a backup,
- * because a browser cannot check the machine that makes the backups.
- */
+/** Unlike the command, it also logs if Vault knows of no backup: a browser cannot ask the machine that takes them. */
 async function logRemoval(env: string, at: PeopleVault, removal: Revocation, command: string): Promise<void> {
   const { client, observer } = at
   const hub = { name: site.hub, vault: { mount: site.mount } }
@@ -115,16 +109,16 @@ async function logRemoval(env: string, at: PeopleVault, removal: Revocation, com
       observer,
       `the removal is not in the revocation log, so restoring a backup would undo it. ${messageOf(error)}`,
       removal.kind === 'removed-person'
-        ? `run \`${command}\` to record it, even though the user no longer exists`
+        ? `record it with \`${command}\`, although that no longer finds the person`
         : `after a restore, run \`${command}\``,
     )
   }
-  // If the backup state cannot be read, assume that backups exist.
+  // If that cannot be read, there may be backups.
   const state = await readSecret(client, site.mount, statePath(hub)).catch(() => undefined)
   if (state?.kind !== 'absent')
     warn(
       observer,
-      'the removal is recorded in Vault, but not yet in the backup location. If Vault is lost before the next backup, a restore would undo the removal',
-      `run \`plenum backup -e ${env}\` to record the removal with the backups now`,
+      'the removal is recorded in Vault, but not yet beside the backups. If Vault is lost before the next backup, a restore would undo it',
+      `run \`plenum backup -e ${env}\` to record it there now`,
     )
 }

@@ -1,7 +1,4 @@
-/**
- * Loads an environment's `plenum status` result, either live from a local `plenum ui` or as published by the last
- * apply.
- */
+/** What `plenum status` says about an environment: live from a local `plenum ui`, or as the last apply published it. */
 import { type DatedSection, parseStatus, statusPath } from '../../src/hub/status-format.ts'
 import { kv } from './kv.ts'
 import { runLocally } from './local.ts'
@@ -10,10 +7,7 @@ import { ask } from './session.ts'
 import { site } from './site.ts'
 
 export interface Status {
-  /**
-   * `live` reads no values, while `full` does. `denied` means that the user lacks the hub-wide role needed to read the
-   * published status.
-   */
+  /** `live` reads no value, and `full` does. `denied`: only a role on the whole hub may read what is published. */
   readonly source: 'live' | 'full' | 'published' | 'denied'
   readonly sections: readonly DatedSection[]
 }

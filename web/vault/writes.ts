@@ -1,6 +1,6 @@
 /**
- * Prepares every write of the web UI for review: a description of the change, without values, and the `core/store`
- * steps that execute it. The original entry is written first, then its marks, then other teams' copies.
+ * Every write of the web UI, prepared for its review: what changes, without a value, and the steps of `core/store`
+ * that do it. The original comes first, then its marks, then the copies of other teams.
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { groupBy } from '../../src/base/collections/groups.ts'
@@ -61,29 +61,27 @@ interface Step {
 
 export interface Write {
   readonly seen: Seen
-  /** The label of the confirm button, such as "Save version 8". */
+  /** What happens, as the words of a button: "Save version 8". */
   readonly action: string
   readonly changes?: Changes
-  /** The reason why Airflow will not be able to use the result. */
+  /** Why Airflow will not be able to use the result. */
   readonly loss?: string | undefined
-  /** Problems that `plenum add` and `plenum set` would reject. A write with errors has no steps. */
+  /** What `plenum add` and `plenum set` would refuse. Such a write has no steps. */
   readonly errors?: readonly string[]
   readonly warnings?: readonly string[]
   readonly notes: readonly string[]
-  /**
-   * The change that a local `plenum ui` makes to plenum.yaml afterwards. `add` is for an entry that has no value yet.
-   */
+  /** What a local `plenum ui` does to plenum.yaml afterwards. `add` is for an entry that has no value yet. */
   readonly declaration?: DeclarationRequest['change'] | undefined
-  /** The steps to run. Empty if the entry is skipped. */
+  /** None for an entry that is skipped. */
   readonly steps: readonly Step[]
 }
 
-/** Returns whether the entry itself has been written. Later steps may still be pending. */
+/** Whether the entry itself has changed. Later steps may still be left. */
 export function isWritten({ steps }: Write): boolean {
   return steps[0]?.isDone === true
 }
 
-/** Executes writes and returns the error of each one that failed. Calling it again resumes from the failed steps. */
+/** Returns the error of each write that failed. A second call continues where the first one stopped. */
 export async function executeWrites(writes: readonly Write[]): Promise<Map<Write, unknown>> {
   const failures = new Map<Write, unknown>()
   await mapBounded(writes, AT_ONCE, (write) => runSteps(write).catch((error: unknown) => failures.set(write, error)))
@@ -100,10 +98,7 @@ async function runSteps({ steps }: Write): Promise<void> {
   }
 }
 
-/**
- * Adds changed entries to the change lists. Other users' entry lists are built from the index, and refetch only the
- * entries on a change list.
- */
+/** Other people's lists come from the index, and request only the entries that a change list names. */
 async function addToChangeLists(changed: readonly Seen[]): Promise<void> {
   for (const [env, inEnv] of groupBy(changed, (seen) => seen.env)) {
     await mapBounded(
@@ -123,7 +118,7 @@ function skipped(seen: Seen, why: string): Write {
   return { seen, action: 'Skipped', notes: [why], steps: [] }
 }
 
-/** Prepares a write that changes only the fields in `patch`. The other fields never pass through the browser. */
+/** Changes only these fields. The others never pass through the browser. */
 export function patching(seen: Seen, patch: Fields): Write {
   if (seen.history?.state !== 'there') return replacing(seen, dataOf(patch))
   return refusingErrors(patchWrite(seen, patch))
@@ -140,9 +135,7 @@ function patchWrite(seen: Seen, patch: Fields): Write {
   }
 }
 
-/**
- * Prepares a write that replaces the whole entry with the user's input, normalized and validated as in `plenum add`.
- */
+/** Writes what somebody has entered as the whole entry, in the form and with the checks of `plenum add`. */
 export function replacing(seen: Seen, entered: JsonObject): Write {
   const data = inStoredForm(seen.entry, entered)
   const { errors = [], loss, ...write } = putWrite(seen, data)
@@ -151,10 +144,10 @@ export function replacing(seen: Seen, entered: JsonObject): Write {
   return refusingErrors({ ...write, errors: [...missingParts(seen.entry, data), ...unusable, ...errors] })
 }
 
-/** Prepares a write of the whole entry. If `current` is omitted, every written field counts as changed. */
+/** Without the `current` values, every field that is written counts as changed. */
 function putWrite(seen: Seen, data: JsonObject, current?: JsonObject): Write {
   const { env, entry, names } = seen
-  if (isDecided(entry)) return skipped(seen, `This entry is set in plenum.yaml. Run ${applyCommand(env)} to write it.`)
+  if (isDecided(entry)) return skipped(seen, `It is set in plenum.yaml, and ${applyCommand(env)} writes it.`)
   const unread = new Map(names.map((name) => [name, null]))
   const changes = changesBetween(unread, fieldsOf(data))
   return { ...newVersion(seen, 'put', data, current ?? dataOf(unread)), changes, loss: lossOf(entry, data) }
@@ -164,15 +157,12 @@ function refusingErrors(write: Write): Write {
   return write.errors?.length ? { ...write, steps: [], notes: [] } : write
 }
 
-/**
- * Downgrades errors to warnings. Like `plenum restore` and `plenum promote`, the UI does not reject a value that is
- * already in Vault.
- */
+/** Like `plenum restore` and `plenum promote`, this refuses no value that Vault already has. */
 function onlyWarning({ errors = [], warnings = [], ...write }: Write): Write {
   return { ...write, warnings: [...errors, ...warnings] }
 }
 
-/** Adds warnings to a write that reuses stored values, because they may have been revoked or deliberately replaced. */
+/** For a write of stored values, which may have been replaced for a reason. */
 async function withOldValues(write: Write, data: JsonObject, isRestore: boolean): Promise<Write> {
   const { seen, changes, steps, warnings = [], notes } = write
   if (steps.length === 0) return write
@@ -183,7 +173,7 @@ async function withOldValues(write: Write, data: JsonObject, isRestore: boolean)
   const secrets = rows.flatMap(({ name, isSecret }) => (isSecret && values.has(name) ? name : []))
   const { fields, isChecked } = await findRevoked(seen, values, secrets)
   const names = secrets.join(', ')
-  const earlier = `This restores an earlier value of ${names}, which may no longer work or may have been replaced after a leak.`
+  const earlier = `This brings back an earlier ${names}, which may no longer work or may have been replaced after a leak.`
   return {
     ...write,
     warnings: [
@@ -192,7 +182,7 @@ async function withOldValues(write: Write, data: JsonObject, isRestore: boolean)
       ...warnings,
       ...(isRestore ? rotationWarnings(seen.env, seen.entry, [...(changes?.keys() ?? [])]) : []),
     ],
-    notes: isChecked ? notes : ['Not checked for revoked values: you cannot read the revocation records.', ...notes],
+    notes: isChecked ? notes : ['Not checked for revoked values: you cannot read the record of them.', ...notes],
   }
 }
 
@@ -201,10 +191,7 @@ export async function restoring(seen: Seen, version: number): Promise<Write> {
   return withOldValues(await restoreWrite(seen, version, data), data, true)
 }
 
-/**
- * Prepares a write that restores an earlier version. Fields set in plenum.yaml are not restored, because their old
- * values would cause drift.
- */
+/** Fields that are set in plenum.yaml stay as they are, because their old values would be drift. */
 async function restoreWrite(seen: Seen, version: number, data: JsonObject): Promise<Write> {
   const { env, entry, history } = seen
   if (history?.state !== 'there') return onlyWarning(putWrite(seen, data))
@@ -223,20 +210,20 @@ async function restoreWrite(seen: Seen, version: number, data: JsonObject): Prom
 
 export async function copying({ env, entry, history }: Seen, to: string): Promise<Write> {
   const target = await counterpart(to, entry)
-  if (history?.state !== 'there') return skipped(target, `This entry does not exist in ${env}.`)
-  // Do not read the values if the write will be skipped.
+  if (history?.state !== 'there') return skipped(target, `It is not in ${env}.`)
+  // What will be skipped is not read.
   const data = isDecided(target.entry) ? {} : await readValues(env, entry.path, history.number)
   return withOldValues(onlyWarning(putWrite(target, data)), data, false)
 }
 
 export async function deleting(seen: Seen): Promise<Write> {
   const { env, entry, history } = seen
-  if (history?.state !== 'there') return skipped(seen, `This entry does not exist in ${env}.`)
-  if (isDecided(entry)) return skipped(seen, 'This entry is set in plenum.yaml. Delete it with `plenum remove`.')
+  if (history?.state !== 'there') return skipped(seen, `It is not in ${env}.`)
+  if (isDecided(entry)) return skipped(seen, 'It is set in plenum.yaml. Delete it with `plenum remove`.')
   const usage = deletionFindings(entry.kind, await indexedEntry(env, entry), Date.now())
   const notes = [
     ...usage.notes,
-    `${entry.kind === 'secret' ? 'Services' : 'Airflow'} will no longer be able to read this entry. You can undo this.`,
+    `${entry.kind === 'secret' ? 'Services' : 'Airflow'} will no longer get it. You can undo this.`,
     ...skippedCopies(seen),
   ]
   return {
@@ -269,7 +256,7 @@ function skippedCopies({ env, entry, copies }: Seen): string[] {
   const unconfirmed = entry.declared?.copies?.filter((path) => !copies.includes(path)) ?? []
   if (unconfirmed.length === 0) return []
   return [
-    `These shared copies cannot be verified and will not be updated: ${unconfirmed.join(', ')}. If the sharing is intended, run ${applyCommand(env)}.`,
+    `Not changed, because this sharing cannot be confirmed: ${unconfirmed.join(', ')}. If it is intended, run ${applyCommand(env)}.`,
   ]
 }
 
@@ -277,8 +264,7 @@ function copySteps({ env, entry, copies }: Seen, change: CopyChange): Step[] {
   return copies.map((path) => {
     const update = copyUpdate(kvMount(env), { hub: site.hub, path: entry.path }, path, change)
     const run = async () => {
-      if (!(await update()))
-        throw new Error(`The copy is not in the state that Plenum expects. Run ${applyCommand(env)} for details.`)
+      if (!(await update())) throw new Error(`It is not as Plenum left it. ${applyCommand(env)} tells more.`)
     }
     return { name: `the copy ${path}`, run }
   })
@@ -306,7 +292,7 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
   const exists = history?.state === 'there'
   const notes = [...(copies.length > 0 ? ['Also updates its copies in team folders.'] : []), ...skippedCopies(seen)]
   if (entry.catalog?.teams === 'moving' && !entry.declared && entry.kind !== 'secret' && copies.length === 0)
-    notes.push(`Team isolation is being set up. The next ${applyCommand(env)} copies this entry to its team’s folder.`)
+    notes.push(`Teams are being separated: the next ${applyCommand(env)} copies it to its team’s folder.`)
   const type = (summaryOf(entry, history, undefined) ?? seen.summary)?.type
   return {
     seen,
@@ -319,14 +305,13 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
 }
 
 /**
- * Returns the marks to write with a new version, or undefined to leave them unchanged. The version is recorded only for
- * an entry that can drift. For other entries, sync would assume that Airflow's database also had that version, and
- * would overwrite it with the database's old value.
+ * Undefined leaves the marks as they are. Only an entry that can drift gets the new version as a mark: sync takes that
+ * mark for what Airflow's database had too, and would write the database's old value over the new one.
  */
 function marksAfter({ entry, history }: Seen, changed: readonly string[]): CustomMetadata | undefined {
   const { catalog } = entry
   if (history?.state !== 'there') {
-    // Drop any marks left by a deleted copy at this path.
+    // A deleted copy may have been at this path.
     const kept = Object.entries(history?.marks ?? {}).filter(([key]) => !Object.hasOwn(copyMarks('', '', 1), key))
     return {
       ...Object.fromEntries(kept),
@@ -334,8 +319,7 @@ function marksAfter({ entry, history }: Seen, changed: readonly string[]): Custo
       [SOURCE]: UI_SOURCE,
     }
   }
-  // Updating the version mark would hide an earlier manual change, which the next apply would then overwrite without
-  // confirmation.
+  // A new mark would hide an earlier change by hand, which the next apply would then overwrite without asking.
   const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
   const version = history.number + 1
   return isDecided(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift

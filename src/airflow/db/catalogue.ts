@@ -1,13 +1,13 @@
-/** The information about Airflow's tables that is read from a database's system catalogue. */
+/** What a database reports about its own tables. */
 
-/** The columns of Airflow's tables, in the order that the database reports them. A missing table has no columns. */
+/** What an engine's catalogue says, in its own order; a table that is not there has no columns. */
 export interface Catalogue {
-  /** The schema (in MySQL, the database) that contains the tables. */
+  /** The schema (MySQL: the database) in which the tables are. */
   readonly schema: string | undefined
   readonly connection: readonly string[]
   readonly variable: readonly string[]
-  /** Whether a `team` table exists and this user can read it. Airflow 3.1 stores team names in that table. */
+  /** Whether there is a table `team` that this user may read. Airflow 3.1 keeps the names of teams there. */
   readonly hasTeams: boolean
-  /** The Alembic revision, if this user can read it. */
+  /** The revision that alembic keeps, where it may be read. */
   readonly revision: string | undefined
 }

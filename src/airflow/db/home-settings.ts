@@ -1,11 +1,11 @@
 /**
- * Finds the database URL and Fernet keys of an Airflow installation. It checks the same sources as Airflow, in the same
- * order: the environment, airflow.cfg, a command, the default. In each source, a setting's current name takes
- * precedence over its deprecated names.
+ * Finds the database of an Airflow installation, and the Fernet keys for it, where Airflow itself looks and in the same
+ * order: the environment, airflow.cfg, a command, the default. At each step the new name of a setting comes before its
+ * old ones.
  *
- * Values that Airflow reads from its secrets backend (`…_SECRET`) are not resolved, because the settings must be known
- * before that backend can be read. For the database URL this is an error. For the Fernet keys it is reported in
- * `facts`.
+ * Values that Airflow takes from its secrets backend (`…_SECRET`) are not read, because the settings would have to be
+ * known before that backend can be read. For the database URL that is an error; for the Fernet keys one of the `facts`
+ * says so.
  */
 import { homedir } from 'node:os'
 import { join } from 'node:path'
@@ -19,27 +19,22 @@ export interface EnvLike {
 }
 
 export interface AirflowHomeOptions {
-  /** The absolute path of `$AIRFLOW_HOME`. */
+  /** Absolute; `$AIRFLOW_HOME`. */
   readonly home: string
   readonly env: EnvLike
-  /**
-   * Runs a `_CMD` setting without a shell, as Airflow does, and returns its standard output. `where` is the name of the
-   * setting.
-   */
+  /** Runs a `_CMD` setting without a shell, as Airflow does, and gives its standard output. `where` names the setting. */
   readonly runCommand: (command: string, where: string) => Promise<Sensitive<string>>
-  /** Reads a file, or returns undefined if it cannot be read. */
+  /** Undefined when it cannot be read. */
   readonly readFile: (path: string) => string | undefined
 }
 
 export interface AirflowSettingsFound {
   readonly target: DatabaseTarget
-  /**
-   * The environment variable or airflow.cfg option that the URL came from. Undefined if the URL is Airflow's default.
-   */
+  /** The variable, or the place in airflow.cfg, that the URL comes from. Undefined for Airflow's default. */
   readonly urlFrom: string | undefined
   /**
-   * The value of `[core] fernet_key`: one or more keys, separated by commas. An empty string means that rows are not
-   * encrypted. Undefined means that the setting was not found.
+   * The value of `[core] fernet_key`: one or more keys, separated by commas. `''`: none, rows are in clear. Undefined:
+   * not found.
    */
   readonly fernetKeys: Sensitive<string> | undefined
   readonly facts: readonly string[]
@@ -60,7 +55,7 @@ export async function airflowHomeSettings(options: AirflowHomeOptions): Promise<
       'import-airflow-secret-setting',
       `${url.where} reads the database URL from Airflow's secrets backend`,
       {
-        hint: 'specify the database with --dsn and the Fernet keys with --fernet-key-file',
+        hint: 'name the database with --dsn, and the Fernet keys with --fernet-key-file',
       },
     )
   }
@@ -71,8 +66,8 @@ export async function airflowHomeSettings(options: AirflowHomeOptions): Promise<
     urlFrom: url.kind === 'value' ? url.where : undefined,
     fernetKeys: keys.kind === 'value' ? keys.value : undefined,
     facts: [
-      ...(text === undefined ? [`${configPath} not found`] : []),
-      `database URL from ${url.kind === 'value' ? url.where : "Airflow's default"}`,
+      ...(text === undefined ? [`no ${configPath}`] : []),
+      `database from ${url.kind === 'value' ? url.where : "Airflow's default"}`,
       keysFact(keys),
     ],
   }
@@ -101,11 +96,11 @@ type Setting =
 function keysFact(keys: Setting): string {
   switch (keys.kind) {
     case 'value':
-      return keys.value.reveal() === '' ? `no Fernet key (${keys.where} is empty)` : `Fernet keys from ${keys.where}`
+      return keys.value.reveal() === '' ? `no Fernet key, says ${keys.where}` : `Fernet keys from ${keys.where}`
     case 'secret':
-      return `${keys.where} reads the Fernet key from Airflow's secrets backend, which Plenum does not read: pass --fernet-key-file`
+      return `${keys.where} reads the Fernet key from Airflow's secrets backend, where Plenum does not look: give it with --fernet-key-file`
     case 'none':
-      return 'no Fernet key found: pass --fernet-key-file'
+      return 'no Fernet key found: give it with --fernet-key-file'
   }
 }
 
@@ -122,7 +117,7 @@ class Lookup {
     this.#configPath = configPath
   }
 
-  /** Finds a setting. Like Airflow, it tries the current name before the deprecated names in each source. */
+  /** Looks for the new name before the old ones at each step, as Airflow does. */
   async find(names: readonly Name[]): Promise<Setting> {
     const steps = [
       (name: Name): Promise<Setting> => this.#inEnvironment(name),
@@ -150,7 +145,7 @@ class Lookup {
 
   #inFile({ section, option }: Name): Setting {
     const value = this.#cfg.get(section, option)
-    // `{FERNET_KEY}` is the placeholder in Airflow's config template, so this Airflow has never been started.
+    // The placeholder of a template: this Airflow has never been started.
     if (value === undefined || value === '{FERNET_KEY}') return NONE
     return this.#expanded(value, this.#place(section, option))
   }
@@ -171,7 +166,7 @@ class Lookup {
 
   async #run(command: string, where: string): Promise<Setting> {
     const output = await this.#runCommand(command, where)
-    // Trim the trailing newline. Airflow keeps it, but it is never part of a database URL or a key.
+    // Airflow keeps the line break at the end; no database and no key has one.
     return { kind: 'value', value: output.map((text) => text.replace(/\s+$/, '')), where }
   }
 
@@ -182,10 +177,7 @@ class Lookup {
 
 const NONE: Setting = { kind: 'none' }
 
-/**
- * Expands `$X`, `${X}` and a leading `~` repeatedly until nothing changes, as Airflow does for every value. Unset
- * variables are left as written.
- */
+/** `$X`, `${X}` and a leading `~`, until nothing changes: Airflow does it to every value. Unknown names stay. */
 function expand(text: string, env: EnvLike): string {
   let before = text
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
@@ -201,7 +193,5 @@ function expand(text: string, env: EnvLike): string {
   return before
 }
 
-/**
- * Limits the expansion, because a variable that refers to itself would otherwise loop forever, as it does in Airflow.
- */
+/** Airflow would never end on a variable that names itself. */
 const MAX_ROUNDS = 20

@@ -1,9 +1,9 @@
 /**
- * The PostgreSQL engine, built on `pg`.
+ * PostgreSQL through `pg`.
  *
- * Each read runs in a read-only transaction, which protects the database from changes. Startup parameters and session
- * settings are not used for this, because a pooler such as PgBouncer (which Airflow's chart can deploy) rejects them or
- * shares them between clients.
+ * Each read begins a read-only transaction, which protects the database from changes. Startup parameters and settings
+ * of the session are not used for this: a pooler such as PgBouncer, which Airflow's chart puts in front, refuses them
+ * or shares them between clients.
  */
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls'
 import type { Client } from 'pg'
@@ -89,8 +89,7 @@ export class PostgresEngine implements ServerEngine {
       return result
     } catch (error) {
       const failure = failureOf(error, this.#attempt)
-      // Discard the connection, because its state is unknown. The server rolls back the transaction when the connection
-      // closes.
+      // The connection is not kept: nobody knows what state it is in, and the server rolls back when it is gone.
       if (this.#client === client) this.#client = undefined
       await client.end()
       throw failure
@@ -123,7 +122,7 @@ export class PostgresEngine implements ServerEngine {
     await this.#session(client).query(`LISTEN ${NOTIFY_CHANNEL}`)
   }
 
-  /** Connects to the first endpoint that accepts the login. If all fail, throws the last error. */
+  /** Connects to the first endpoint that lets us in. If none does, throws the error of the last one. */
   async #connect(onLost: (client: Client) => void): Promise<Client> {
     let last: unknown
     for (const endpoint of this.#dsn.endpoints) {
@@ -160,12 +159,11 @@ export class PostgresEngine implements ServerEngine {
       ...(options === undefined ? {} : { options }),
       application_name: 'plenum',
       keepAlive: true,
-      // The driver's timeout closes the socket. It is slightly longer than Plenum's own timeout, whose error has a code
-      // and should fire first.
+      // The driver's time limit, which cuts the socket. Ours is a little shorter, because its error has a code.
       connectionTimeoutMillis: this.#timeoutMs + 100,
       ssl: this.#tlsOptions(mode, endpoint.path),
     })
-    // Without an error listener, a lost connection would crash the process.
+    // Without a listener a lost connection would end the process.
     client.on('error', () => onLost(client))
     client.on('end', () => onLost(client))
     for (const request of PASSWORD_REQUESTS) client.connection.on(request, () => (this.#usedPassword = true))
@@ -177,8 +175,8 @@ export class PostgresEngine implements ServerEngine {
       await inTime(client.connect(), this.#timeoutMs, this.#attempt, () => undefined)
       return client
     } catch (error) {
-      // Do not await this: a server that never responded will not respond now either, and the driver closes the socket
-      // itself.
+      // This is not awaited: a server that never answered does not answer this either, and the driver cuts the
+      // connection.
       void client.end()
       throw this.#connectFailure(error, endpoint)
     }
@@ -186,13 +184,13 @@ export class PostgresEngine implements ServerEngine {
 
   #connectFailure(error: unknown, endpoint: Endpoint): Error {
     if (error instanceof Error && codeOf(error) === undefined) {
-      // `pg` has no codes for these two errors, so match their messages. test/features/import/airflow-db.test.ts checks
-      // that the messages have not changed.
+      // `pg` has no code for these two errors. test/features/import/airflow-db.test.ts checks that their texts are still
+      // the same.
       if (error.message === 'The server does not support SSL connections') return new NoTlsError()
       if (error.message.startsWith('SASL:')) return failed('login', this.#attempt)
     }
     const message = error instanceof Error ? error.message : ''
-    // PgBouncer uses one code for all its errors, so check the message too.
+    // PgBouncer has one code for all of its errors.
     if (codeOf(error) === '08P01' && /auth(?:entication)? failed|no such user|wrong password type/i.test(message))
       return failed('login', this.#attempt)
     if (codeOf(error) === '28000' && message.includes('pg_hba.conf')) return failed('origin', this.#attempt)
@@ -205,14 +203,14 @@ export class PostgresEngine implements ServerEngine {
     if (mode === 'disable') return false
     return {
       rejectUnauthorized: mode === 'verify-ca' || mode === 'verify-full',
-      // Verify the host from the URL explicitly, because Node would verify "localhost" if the host is an IP address.
+      // Checks the host of the URL. Node itself would check "localhost" when the host is an address.
       checkServerIdentity: (_, cert) => (mode === 'verify-full' ? checkServerIdentity(host, cert) : undefined),
       ...readTlsFiles(this.#dsn.tls),
     }
   }
 }
 
-/** Thrown if the server responds that it does not support TLS. */
+/** The server answered that it has no TLS. */
 class NoTlsError extends Error {
   override readonly name = 'NoTlsError'
 }

@@ -1,14 +1,14 @@
 /**
- * Applies a SQLite WAL or rollback journal to a copy of the database. node-sqlite3-wasm cannot do this itself: it has
- * no shared memory for a WAL, and its own locking scheme makes it ignore a journal.
+ * Applies SQLite's logs (a WAL or a rollback journal) to a copy of the database, because the SQLite in
+ * node-sqlite3-wasm can apply neither: it has no shared memory for a WAL, and its own locks hide a journal from it.
  *
- *   WAL      header 32: magic | version | page size | checkpoint | salt, 8 | checksum, 8     each number 4 bytes, BE
- *            frame 24 + page: page number | database size in pages if a commit, else 0 | salt, 8 | checksum, 8 | page
- *   journal  header, one sector: magic, 8 | records | nonce | original page count | sector size | page size
- *            record: page number | original page | checksum
+ *   WAL      header 32: magic | version | page size | checkpoint | salt, 8 | checksum, 8        each number 4 bytes, BE
+ *            frame 24 + page: page number | pages in the database after a commit, else 0 | salt, 8 | checksum, 8 | page
+ *   journal  header, one sector: magic, 8 | records | nonce | pages before | sector size | page size
+ *            record: page number | page as it was | checksum
  *
- * Invariant: this applies exactly what SQLite would apply: WAL frames up to the last commit with a valid salt and
- * chained checksum, and journal records whose count was synced. An incomplete tail is ignored.
+ * Invariant: what is applied is what SQLite itself would apply: frames up to the last commit whose salt and chained
+ * checksums are right, and journal records whose count was synced. An incomplete end is ignored.
  */
 import { closeSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs'
 
@@ -17,16 +17,13 @@ const FRAME_HEADER = 24
 const LITTLE_ENDIAN_SUMS = 0x377f0682
 const BIG_ENDIAN_SUMS = 0x377f0683
 
-/** Writes the committed pages of `wal` into `copy`, and switches the copy out of WAL mode. */
+/** Writes the committed pages of `wal` into `copy`, and makes the copy a database without a WAL. */
 export function applyWal(wal: string, copy: string): void {
   withFile(copy, 'r+', (target) => withFile(wal, 'r', (source) => applyFrames(source, target)))
   clearWalMark(copy)
 }
 
-/**
- * Switches the copy out of WAL mode by setting its read and write format versions to 1 (rollback journal) instead of 2
- * (WAL).
- */
+/** Sets the file format versions, for writing and reading: 1 is "rollback journal", 2 would be "WAL". */
 export function clearWalMark(copy: string): void {
   withFile(copy, 'r+', (target) => writeSync(target, Buffer.of(1, 1), 0, 2, 18))
 }
@@ -49,9 +46,9 @@ function applyFrames(source: number, target: number): void {
 }
 
 interface Committed {
-  /** Maps each page number to the WAL offset of the page's latest committed content. */
+  /** Page number -> where its newest committed form begins. */
   readonly pages: ReadonlyMap<number, number>
-  /** The database size in pages after the last commit, or 0 if nothing is committed. */
+  /** 0 when nothing is committed. */
   readonly databasePages: number
 }
 
@@ -80,10 +77,7 @@ function committedPages(
   return { pages, databasePages }
 }
 
-/**
- * The WAL checksum: two running sums over pairs of 32-bit numbers. Each frame continues from the sums of the previous
- * frame.
- */
+/** The checksum of a WAL: two sums over pairs of 32-bit numbers. Each frame continues the sums of the one before. */
 class ChainedSums {
   readonly #bigEndian: boolean
   #a = 0
@@ -109,10 +103,10 @@ class ChainedSums {
 
 const JOURNAL_MAGIC = Buffer.from('d9d505f920a163d7', 'hex')
 const JOURNAL_HEADER = 28
-/** The record count of a journal that was not synced. It means "read records to the end of the file". */
+/** Written where the journal was not synced: as many records as the file holds. */
 const ALL_RECORDS = 0xffffffff
 
-/** Rolls back a transaction in the copy that is still running or was never finished. */
+/** Undoes a transaction that was under way, or that nobody ended. */
 export function applyJournal(journal: string, copy: string): void {
   withFile(journal, 'r', (source) =>
     withFile(copy, 'r+', (target) => {
@@ -139,7 +133,7 @@ interface Segment {
   readonly nonce: number
 }
 
-/** Restores the pages of one journal segment. Returns the offset at which the segment ends. */
+/** Puts the pages of one segment of the journal back. Returns where the segment ends. */
 function rollBack(source: number, target: number, { at, records, pageSize, nonce }: Segment): number {
   let offset = at
   for (let index = 0; index < records; index += 1, offset += pageSize + 8) {

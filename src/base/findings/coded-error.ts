@@ -1,7 +1,4 @@
-/**
- * The base class for errors with a stable code. `describeFailure` shows the error's own hint, or falls back to the hint
- * in the catalogue.
- */
+/** The base of errors that have a stable code. `describeFailure` shows the hint, or else the catalogue's advice. */
 
 export interface CodedErrorOptions {
   readonly hint?: string | undefined

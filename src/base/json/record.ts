@@ -1,7 +1,6 @@
 /**
- * Parses a small JSON document that Plenum wrote, and returns its fields. Returns `undefined` if the document is
- * damaged or is not an object. Unlike `parseJson`, which is for client input, it has no limits and does not preserve
- * exact numbers.
+ * A small document that Plenum wrote itself, or somebody damaged: its members, `undefined` for what is no object. Without
+ * the limits and exact numbers that what clients send needs.
  */
 export function parseRecord(text: string): Readonly<Record<string, unknown>> | undefined {
   try {
@@ -12,7 +11,7 @@ export function parseRecord(text: string): Readonly<Record<string, unknown>> | u
   }
 }
 
-/** Returns the fields of a value of unknown type, or an empty record if the value is not an object. */
+/** The members of a value of unknown shape. Empty if it is not an object. */
 export function fieldsIn(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {}
 }

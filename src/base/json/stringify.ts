@@ -1,16 +1,16 @@
 /**
- * Serialises JSON values without whitespace.
+ * JSON values as text, without white space.
  *
- * The implementation is recursive, and relies on the parser's depth limit to avoid a stack overflow.
+ * It walks as deep as the value is: the parser's limit on nesting is what keeps that within the stack.
  */
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from './json.ts'
 
-/** `JSON.stringify` is faster for strings longer than this. */
+/** Longer strings are quicker through the built-in function. */
 const MAX_SCANNED_LENGTH = 40
-/** `JSON.stringify` is faster for arrays of strings with more elements than this. */
+/** So are longer lists of strings alone. */
 const LONG = 64
 
-/** @throws {RangeError} for NaN and Infinity, which JSON cannot represent. A request can never produce these values. */
+/** @throws {RangeError} for a number that JSON has no text for (NaN, Infinity): no request can make one. */
 export function stringifyJson(value: JsonValue): string {
   if (typeof value === 'string') return quoted(value)
   if (typeof value === 'number') return numberText(value)
@@ -21,7 +21,7 @@ export function stringifyJson(value: JsonValue): string {
 }
 
 function numberText(value: number): string {
-  if (!Number.isFinite(value)) throw new RangeError('cannot represent NaN or Infinity in JSON')
+  if (!Number.isFinite(value)) throw new RangeError('a number without a JSON text')
   return String(value)
 }
 
@@ -42,10 +42,7 @@ function objectText(object: JsonObject): string {
   return `${out}}`
 }
 
-/**
- * Quotes a string. Short strings that need no escaping take a fast path. All others go through `JSON.stringify`, which
- * escapes control characters and lone surrogates.
- */
+/** The built-in function escapes control characters and lone surrogates as JSON wants it; short plain text needs none. */
 function quoted(text: string): string {
   if (text.length > MAX_SCANNED_LENGTH) return JSON.stringify(text)
   for (let at = 0; at < text.length; at += 1) {

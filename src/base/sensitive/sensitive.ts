@@ -1,11 +1,11 @@
 /**
- * A wrapper that prevents a secret from being accidentally printed, serialised or loosely compared.
+ * A value that refuses to be printed, serialised or compared loosely.
  *
- * Invariant: the value can only be read with `reveal()`, which is easy to search for. Printing, JSON, string
- * concatenation and `util.inspect` all produce `[sensitive]`.
+ * Invariant: the only way out is `reveal()`, a name one can search for. Printing, JSON, string concatenation and
+ * `util.inspect` all give `[sensitive]`.
  *
- * The wrapper does not erase memory, because JavaScript strings cannot be overwritten. Encryption keys are Buffers that
- * `server/seal` owns and zeroes.
+ * It does not erase memory: JavaScript strings cannot be overwritten. Key bytes are Buffers and belong to
+ * `server/seal`, which zeroes them.
  */
 
 const MASK = '[sensitive]'
@@ -17,12 +17,12 @@ export class Sensitive<T> {
     this.#value = value
   }
 
-  /** Returns the secret value. Every call is a potential leak, so use it sparingly. */
+  /** The value itself. Each call is a place where a secret may leak: keep them few. */
   reveal(): T {
     return this.#value
   }
 
-  /** Derives a new secret from this one without calling `reveal()`. */
+  /** A new secret derived from this one, without naming the value in between. */
   map<U>(change: (value: T) => U): Sensitive<U> {
     return new Sensitive(change(this.#value))
   }
@@ -38,7 +38,7 @@ export class Sensitive<T> {
 
 Object.defineProperty(Sensitive.prototype, Symbol.for('nodejs.util.inspect.custom'), { value: () => MASK })
 
-/** Shorthand for `new Sensitive(value)`. */
+/** Wraps a value. Reads better than `new` in literals. */
 export function sensitive<T>(value: T): Sensitive<T> {
   return new Sensitive(value)
 }

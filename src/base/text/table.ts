@@ -2,14 +2,11 @@
 import { visible } from '../sensitive/index.ts'
 
 export interface TableOptions {
-  /** The minimum width of each column. Use it to align consecutive tables. */
+  /** By column. Keeps tables aligned that are printed below each other. */
   readonly minWidths?: readonly number[]
-  /** The maximum width of each column (default 56). A longer cell shifts only its own row. */
+  /** By column; default 56. A longer cell shifts its own row, and not all of them. */
   readonly maxWidths?: readonly number[]
-  /**
-   * Set if cells may contain colour codes. The caller must then escape untrusted text, because `table` no longer
-   * escapes control characters.
-   */
+  /** The cells may have colours, so the caller escapes untrusted text. Otherwise control characters are escaped here. */
   readonly colored?: boolean
 }
 

@@ -1,7 +1,4 @@
-/**
- * Computes the permissions that policies grant on an entry, using the server's own ACL code. Shared by the web UI and
- * the CLI.
- */
+/** What policies allow on an entry, decided by the server's own code. The web page and the command share this. */
 import type { PersonRole } from '../../hub/people-roles.ts'
 import { type AccessOperation, type Acl, compileAcl } from '../../server/policy/acl.ts'
 import type { Policy } from '../../server/policy/policy.ts'
@@ -11,17 +8,17 @@ export function aclOf(policies: readonly Policy[], now: number = Date.now()): Ac
   return compileAcl(root ? [root] : policies, undefined, now)
 }
 
-/** Returns the policies that allow `operation` on `path`, or an empty list if it is denied. */
+/** The policies that allow it. None if it is denied. */
 export function grantedBy(acl: Acl, operation: AccessOperation, path: string): readonly string[] {
   const decision = acl.authorize({ operation, path, data: undefined, wrapTtlSeconds: undefined })
   return decision.allowed ? decision.grantedBy : []
 }
 
-/** The permission levels on an entry, strongest first. */
+/** The strongest comes first. */
 export const RIGHTS = ['change', 'read', 'replace', 'names'] as const
 export type EntryRight = (typeof RIGHTS)[number]
 
-/** Maps each permission level to the equivalent user role. The keys are still used in `--json` output. */
+/** The role of people that allows the same. The keys remain for `--json`. */
 export const ROLE_OF: Readonly<Record<EntryRight, PersonRole>> = {
   change: 'edit',
   read: 'read',
@@ -40,9 +37,7 @@ export function rightOn(
   return writes ? 'replace' : may('read', `${mount}/metadata/${path}`) ? 'names' : undefined
 }
 
-/**
- * Returns the API folders that list the users, groups and roles that can hold policies, for the specified auth methods.
- */
+/** Where a Vault with these auth methods lists those who hold policies. */
 export function holderFolders(
   methods: Iterable<readonly [string, { readonly type: string }]>,
 ): { folder: string; kind: string }[] {

@@ -1,6 +1,4 @@
-/**
- * Defines the optional policies and roles of a confined hub, and compares its mounts, policies and roles with Vault.
- */
+/** The mounts, policies and roles of a confined hub: the optional ones, and how they compare with Vault. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import {
@@ -39,18 +37,15 @@ import {
 import { type OperationOptions, silent, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
-/**
- * A set of policies and roles that a hub gets only on request. Once a part exists in Vault, every plan of the whole hub
- * includes it.
- */
+/** What a hub has only on request. Once a part is in Vault, every plan of the whole hub compares it. */
 export type OptionalPart = 'people' | typeof TIMER.rotate | typeof TIMER.monitor | typeof TIMER.backup
 const OPTIONAL_PARTS: readonly OptionalPart[] = ['people', TIMER.rotate, TIMER.monitor, TIMER.backup]
 
-export const ASK_ADMINISTRATOR = "run `plenum admin` to print the commands for Vault's administrator"
+export const ASK_ADMINISTRATOR = "`plenum admin` prints the commands for Vault's administrator"
 
 type Declaring = Pick<OpenHub, 'hub' | 'target'>
 
-/** Returns the desired policies and roles of an optional part. `occupied` comes from `Plan.occupied`. Pure. */
+/** `occupied` is that of the plan. Pure. */
 export function settingsOfPart(
   open: Declaring,
   part: OptionalPart,
@@ -88,8 +83,8 @@ export interface ConfinedOptions extends OperationOptions {
 }
 
 /**
- * Treats declared policies and roles that the token may not read as missing, so that the plan creates them. A confined
- * policy only covers a new project's policies and roles after the administrator has created them. Pure.
+ * A confined policy names a new project's policies and roles only after the administrator has created them. So a declared one
+ * that the token may not read is planned as a new one. Pure.
  */
 export function hiddenAsMissing(actual: readonly Actual[], declared: ReadonlySet<string>): Actual[] {
   return actual.filter(({ kind, address }) => kind !== 'hidden' || !declared.has(address) || !isPolicyOrRole(address))
@@ -100,9 +95,9 @@ function isPolicyOrRole(address: string): address is Address {
 }
 
 /**
- * Marks every change to a mount, auth method, policy or role as blocked, regardless of the token's permissions. Objects
- * that the token cannot read are blocked too. Changes that only the `read` role or the index needs produce just a
- * warning, so that upgrading Plenum does not break pipelines.
+ * Turns each change of a mount, auth method, policy or role into a blocked one, whatever the token may do. What the token
+ * cannot read is blocked too. What only the role `read` or the index needs is a warning, so that an upgrade stops no
+ * pipeline.
  * @throws {VaultError}
  */
 export async function leaveToAdministrator(
@@ -119,10 +114,7 @@ export async function leaveToAdministrator(
   const stored = [...actual, ...optional.actual].filter(isSettings)
   const hidden = new Set<string>(actual.flatMap(({ kind, address }) => (kind === 'hidden' ? address : [])))
   const unseen = wanted.filter(({ address }) => plan.hidden.includes(address))
-  /**
-   * Checks whether the stored policy, without its leftover rules, equals the desired policy after `edit`. `both` is
-   * applied to both policies before they are compared.
-   */
+  /** Whether the stored policy, without its leftovers, is the wanted one after `edit`. `both` is applied to each. */
   const isStoredAs = ({ action, address }: Change, edit = asItIs, both = asItIs): boolean => {
     const [one, there] = [wanted, stored].map(
       (all) => all.find((other) => other.address === address)?.settings['rules'],
@@ -145,7 +137,7 @@ export async function leaveToAdministrator(
   if (upgrades.length > 0 && needed.length === 0)
     warn(
       options.observer,
-      "Vault's policies are missing rules that this release adds for the `read` role, user access to shared entries, or the web UI's index",
+      "Vault's policies lack rules of this release: for the role read, people's access to shared entries, or the web UI's index",
       ASK_ADMINISTRATOR,
       'apply-left-to-operator',
     )
@@ -153,7 +145,7 @@ export async function leaveToAdministrator(
     const text = hidden.has(address) ? 'is missing, or this token may not read it' : BLOCKED[action]
     return { kind, address, text, hint: ASK_ADMINISTRATOR }
   })
-  // A token with less access than the operator cannot tell whether the hidden policies and roles have been deleted.
+  // A token that sees less than the operator cannot tell whether these are gone.
   const unknown = plan.hidden.filter(isPolicyOrRole).map((address): Blocked => {
     const kind = address.startsWith('role:') ? 'role' : 'policy'
     return { kind, address, text: 'is no longer declared, and this token may not read it', hint: ASK_ADMINISTRATOR }
@@ -185,10 +177,7 @@ export function isOfAdministrator({ kind }: Pick<Change, 'kind'>): boolean {
   return kind === 'mount' || kind === 'auth' || kind === 'policy' || kind === 'role'
 }
 
-/**
- * Reads the desired and actual state of an optional part. Both are empty unless the part's first policy exists in Vault
- * or the part is being added.
- */
+/** Empty unless Vault has the part's first policy, or the part is being added. */
 async function readPart(
   open: Declaring,
   part: OptionalPart,
@@ -214,7 +203,7 @@ async function readPart(
     }
     const rules = await unlessDenied(() => readPolicy(client, idOf(address), signal))
     if (rules === undefined || rules === 'hidden') return []
-    // A timer's policy has no ownership mark, but its first line identifies the hub.
+    // The policy of a timer has no mark, but its first line names the hub.
     const wanted = desired[0]?.settings['rules']
     const managed = typeof wanted === 'string' && wanted.startsWith(`${rules.split('\n', 1)[0]}\n`)
     return [{ kind: 'policy', address, settings: { rules }, managed }]
@@ -222,19 +211,16 @@ async function readPart(
   return { desired, actual: actual.flat() }
 }
 
-/**
- * Throws if any of the hub's roles is missing. Call it before work that needs them, such as issuing credentials.
- * @throws {CommandError}
- */
+/** For work that needs the hub's roles, such as issuing credentials. @throws {CommandError} */
 export function requireRoles({ hub }: Declaring, { administrator }: Plan): void {
   const missing = (administrator?.changes ?? []).filter(({ action, kind }) => action === 'create' && kind === 'role')
   if (missing.length === 0) return
   const isFirst = missing.some(({ address }) => idOf(address) === operatorName(hub))
   throw new CommandError(
     'administrator-needed',
-    `not found in Vault, or not readable with this token: ${missing.map(({ address }) => `role ${idOf(address)}`).join(', ')}`,
+    `missing in Vault, or hidden from this token: ${missing.map(({ address }) => `role ${idOf(address)}`).join(', ')}`,
     {
-      hint: `${isFirst ? ASK_ADMINISTRATOR.replace('admin`', 'admin --offline`') : ASK_ADMINISTRATOR}, and try again once they have been run`,
+      hint: `${isFirst ? ASK_ADMINISTRATOR.replace('admin`', 'admin --offline`') : ASK_ADMINISTRATOR}; then run this again`,
     },
   )
 }

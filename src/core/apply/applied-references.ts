@@ -12,13 +12,10 @@ const REFERENCE = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('vault'), path: z.string(), field: z.string() }),
 ])
 
-/** The number of versions that Vault keeps by default. */
+/** Vault keeps so many by default. */
 const MAX_VERSIONS = 10
 
-/**
- * Returns a project's references as of the last apply of the whole hub, or undefined if no such apply is recorded.
- * @throws {VaultError}
- */
+/** As of the last apply of the whole hub. Undefined if there is no record of one. @throws {VaultError} */
 export async function readAppliedReferences(
   client: VaultClient,
   hub: Hub,
@@ -30,8 +27,8 @@ export async function readAppliedReferences(
 }
 
 /**
- * Returns the references in each version of a project's own catalog, with the time at which Vault stored that version.
- * The team can write the references, but cannot forge the time.
+ * The references in each version of a project's own catalog, with the time at which Vault stored that version. The team
+ * can write the references, but not the time.
  * @throws {VaultError}
  */
 export async function readClaimTimes(

@@ -7,29 +7,25 @@ import type { FingerprintKey } from '../../base/sensitive/index.ts'
 export interface ReadActualOptions {
   readonly hub: Hub
   readonly access: HubAccess
-  /** The fingerprint key. Must be the key that was passed to `desiredState`. */
+  /** The same as for `desiredState`. */
   readonly key: FingerprintKey
   readonly desired: readonly Desired[]
-  /** The maximum number of concurrent requests. */
+  /** Requests under way at once. */
   readonly concurrency: Bound
   /**
-   * How to treat objects that are not in `desired`. Default `read`.
-   * - `ignored`: undeclared entries are not read.
-   * - `{ project }`: only this project's entries and the policies and roles in `access` are read. Entries that `hub`
-   *   declares for other projects are skipped.
+   * What becomes of things that `desired` does not have. `ignored`: entries are not looked at. `{ project }`: only entries
+   * of this project are read, and no policy or role but those of `access`; what `hub` declares for other projects is not
+   * looked at. Default `read`.
    */
   readonly undeclared?: 'read' | 'ignored' | { readonly project: string } | undefined
   /**
-   * Whether to preserve the exact text of numbers in secrets. Set it for secrets from another Vault, whose desired
-   * values preserve it too. Default false.
+   * Whether numbers of secrets keep their exact text. For secrets from another Vault, whose desired values have it too.
+   * Default false.
    */
   readonly exactNumbers?: boolean | undefined
-  /**
-   * The declared entries that the operator has ordered to be transferred from the team that currently holds their id.
-   * Default: none.
-   */
+  /** The declared entries that the operator has ordered to be taken from the team that has their id. Default: none. */
   readonly handOver?: ReadonlySet<Address> | undefined
-  /** Called with the number of entries read so far. */
+  /** Counts the entries that were read. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined
   readonly signal?: AbortSignal | undefined
 }

@@ -3,18 +3,18 @@ import type { ChangeResult } from './index.ts'
 
 export type Action = ChangeResult['action']
 
-/** A change that was applied. */
+/** One change that was made. */
 export interface Done {
   readonly action: Action
-  /** The object's address, such as `connection:project_trading_ibkr`. */
+  /** `connection:project_trading_ibkr` */
   readonly address: string
-  /** Describes the older versions and settings that a moved entry lost. */
+  /** The older versions and settings that a moved entry lacks. */
   readonly loss?: string
 }
 
-/** A change that was not applied. */
+/** One change that was not made. */
 export interface NotDone extends Done {
-  /** `skipped` means that the change was not attempted because a dependency failed. */
+  /** `skipped`: not tried, because what it needs failed. */
   readonly status: 'drifted' | 'failed' | 'skipped'
   readonly text: string
   readonly hint: string | undefined
@@ -23,7 +23,7 @@ export interface NotDone extends Done {
 export interface ApplyResult {
   readonly done: readonly Done[]
   readonly notDone: readonly NotDone[]
-  /** The number of changes that were not attempted because of an interruption. */
+  /** How many changes were not tried, because of an interruption. */
   readonly left: number
   readonly milliseconds: number
 }

@@ -1,6 +1,6 @@
 /**
- * Builds an entry's data just before it is written, from literal values, existing values to keep, generated or prompted
- * values, and values from other entries. The result is discarded after the write.
+ * Puts the data of one entry together, right before it is written: exact values, values to keep, values to generate or
+ * that the user was asked for, and values from another entry. The result is not kept after the write.
  */
 import { assembleData, type DeclaredEntry, type ResolvedEntry, type ResolvedField } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'
@@ -19,13 +19,13 @@ export interface ValueSources {
 }
 
 interface Given {
-  /** The entry's current fields in Vault, from the version that the write replaces. */
+  /** The fields in Vault at the version that the write follows. */
   readonly present: ReadonlyMap<string, Sensitive<Json>>
   /** Answers to `prompt`, by field. */
   readonly answers: ReadonlyMap<string, Sensitive<string>>
 }
 
-/** Builds the data to write for an entry. Throws ApplyError, or a VaultError if a source entry cannot be read. */
+/** Throws ApplyError, or the VaultError of reading a source. */
 export async function entryData(
   { entry, fields }: ResolvedEntry,
   given: Given,
@@ -53,10 +53,7 @@ async function fieldValue(
       : generateValue(field.make, sources.random)
   const answer = answers.get(name)
   if (answer !== undefined) return answer
-  throw new ApplyError(
-    'apply-no-prompt',
-    `${name} must be entered at a prompt, but Plenum cannot prompt in this session`,
-  )
+  throw new ApplyError('apply-no-prompt', `${name} has to be entered by hand, but Plenum cannot ask for it here`)
 }
 
 async function readSource(
@@ -68,7 +65,7 @@ async function readSource(
   const read = await readSecret(client, mount, path)
   const value = read.kind === 'found' ? sourceField(places, path, read.data, field) : undefined
   if (value === undefined) {
-    const text = `${name} is copied from field ${field} of ${path}, which does not exist in Vault: create that field first`
+    const text = `${name} is copied from field ${field} of ${path}, but Vault has no such field: write it there first`
     throw new ApplyError('apply-no-source', text)
   }
   if (!isUsable(kind, name, value.reveal())) {
@@ -79,8 +76,8 @@ async function readSource(
 }
 
 /**
- * Checks whether `value` is valid for the field. Airflow requires strings in connection fields, and a number for the
- * port. Variables and `extra` keys accept any JSON.
+ * Whether the field may have this value. Airflow wants text in the fields of a connection, and a number as its port. A
+ * variable and the keys of an `extra` take any JSON.
  */
 function isUsable(kind: EntryKind, name: string, value: Json): boolean {
   if (kind !== 'connection' || name.startsWith('extra.')) return true

@@ -1,7 +1,4 @@
-/**
- * Small JSON files with backup state, stored in `.plenum` or next to a named store. Each environment has one file of
- * each kind. They contain no secrets.
- */
+/** The small JSON files about backups in `.plenum` or beside a named store, one of each kind for an environment. None holds a secret. */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { z } from 'zod'
@@ -17,7 +14,7 @@ export function localPath(hub: OpenHub, kind: Kind): string {
   return join(recordsFolder(hub), `${kind}.${hub.environment}.json`)
 }
 
-/** Reads a state file. Returns undefined if it does not exist. @throws {BackupError} if the file is damaged */
+/** Undefined if there is no such file. @throws {BackupError} if it is damaged */
 export function readLocal<T>(hub: OpenHub, kind: Kind, schema: z.ZodType<T>): T | undefined {
   const path = localPath(hub, kind)
   if (!existsSync(path)) return undefined
@@ -25,11 +22,7 @@ export function readLocal<T>(hub: OpenHub, kind: Kind, schema: z.ZodType<T>): T 
     return schema.parse(parseStoredJson(readStoredFile(path).toString()))
   } catch (cause) {
     if (cause instanceof FileLimitError) throw new BackupError('backup-format', cause.message, cause)
-    throw new BackupError(
-      'backup-format',
-      `${shown(path)} is unreadable, damaged, or was written by a newer version of Plenum`,
-      cause,
-    )
+    throw new BackupError('backup-format', `${shown(path)} is unreadable, damaged or from a newer Plenum`, cause)
   }
 }
 

@@ -1,7 +1,4 @@
-/**
- * The backup status that `monitor` and `cluster status` report: the state in Vault, adjusted for backup files that this
- * machine finds missing or damaged.
- */
+/** What `monitor` and `cluster status` say about backups: Vault's record, less what this machine can see to be gone. */
 import type { VaultClient } from '../../vault/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { readKnownDestinations } from './known-destinations.ts'
@@ -12,9 +9,9 @@ import { checkFiles, findStored } from './stored.ts'
 import { hasUnfinishedRestore } from './unfinished-restore.ts'
 
 export interface BackupStatus extends BackupState {
-  /** The problem with the last backup's files, if any. `last` is still set. */
+  /** What is wrong with the files of the last backup, which still shows as `last`. */
   readonly lastLost?: string | undefined
-  /** The problem with the files of the last verified backup, if any. `proven` is then undefined. */
+  /** What is wrong with the files of the proven backup. `proven` is absent then. */
   readonly provenLost?: string | undefined
 }
 
@@ -31,10 +28,7 @@ export async function readBackupStatus(client: VaultClient, hub: OpenHub): Promi
   }
 }
 
-/**
- * Returns the problem with a backup's files, if any. Checks only presence and size, and only in folders that this
- * machine has backed up to, because any other path may refer to a different machine.
- */
+/** Checks presence and size, and only in a folder that this machine has backed up to: elsewhere the path means nothing. */
 async function lossOf(hub: OpenHub, recorded: BackupState['last']): Promise<string | undefined> {
   if (recorded === undefined || recorded.place.startsWith('s3://')) return undefined
   const { name, place } = recorded
@@ -46,7 +40,7 @@ async function lossOf(hub: OpenHub, recorded: BackupState['last']): Promise<stri
     return checked?.file === 'ok' ? undefined : `${name} in ${place} is ${checked?.file ?? 'missing'}`
   } catch (error) {
     if (!(error instanceof BackupError)) throw error
-    // The monitor's user may not have access to the folder, which is not a problem with the backup.
+    // The monitor's user need not be allowed into the folder.
     if (error.cause instanceof Error && 'code' in error.cause && error.cause.code === 'EACCES') return undefined
     return error.message
   }

@@ -1,7 +1,6 @@
 /**
- * The marker file for a restore that has started but has not yet blocked what was revoked since its backup. It is
- * written before anything is replaced, and preserves the revocations of the replaced store. While it exists, `verify`
- * fails and the monitor raises an alert.
+ * The marker of a restore that has begun and has not yet shut out what was revoked since its backup. It is written before
+ * anything is replaced, and keeps what the replaced store knew. While it exists, `verify` fails and the monitor alerts.
  */
 import { existsSync } from 'node:fs'
 import { z } from 'zod'
@@ -16,12 +15,12 @@ export interface UnfinishedRestore {
   readonly name: string
   /** The restored entries, as `kind:id`. Undefined if everything is restored. */
   readonly entries?: readonly string[] | undefined
-  /** True once the backup is known to have been restored into Vault. */
+  /** Whether Vault is known to hold the backup. */
   readonly isInstalled: boolean
   readonly events: readonly RevocationEvent[]
-  /** The names to revoke if they are not revoked already, regardless of the store's own log. */
+  /** To be revoked unless they are, whatever the store's own log says. */
   readonly revoked: readonly string[]
-  /** When the replaced store's log was read, in Unix ms. Undefined if there was no log to read. */
+  /** When the replaced store's log was read, in Unix ms. Undefined if there was none to read. */
   readonly replacedAt?: number | undefined
 }
 
@@ -37,9 +36,8 @@ const STORED = z.object({
 
 export const UNFINISHED_RESTORE: Problem = {
   code: 'restore-unfinished',
-  message:
-    'a restore has not finished: anything that was revoked, removed or retired after the backup was taken may work again',
-  hint: 'run the same `plenum backup restore` command again',
+  message: 'a restore is not finished: what was revoked, removed or retired after its backup may work again',
+  hint: 'run the same `plenum backup restore` again',
 }
 
 export function hasUnfinishedRestore(hub: OpenHub): boolean {

@@ -1,7 +1,4 @@
-/**
- * Generates a cluster's deployment files: systemd units with log rotation or a compose service, and the HAProxy
- * configuration.
- */
+/** What runs the nodes and stands in front of them: a systemd unit with log rotation or a compose service, and HAProxy. */
 import { stringify } from 'yaml'
 import {
   type ClusterDescription,
@@ -13,10 +10,7 @@ import {
 } from './description.ts'
 import { serverConfig } from './server-config.ts'
 
-/**
- * Returns the files that can be generated from the description alone, keyed by path in the cluster's folder. They
- * contain no secrets.
- */
+/** Every file that follows from the description alone, by its path in the cluster's folder. None holds a secret. */
 export function deploymentFiles(cluster: ClusterDescription): Map<string, string> {
   const files = new Map<string, string>()
   for (const node of cluster.nodes) {
@@ -32,7 +26,7 @@ export function deploymentFiles(cluster: ClusterDescription): Map<string, string
   return files
 }
 
-/** Returns the plenum.yaml snippet that declares the cluster as an environment. */
+/** The cluster as an environment of plenum.yaml. */
 export function environmentYaml({ nodes, balancer, platform, caFile }: ClusterDescription, name: string): string {
   const [address, ...others] = nodes.map((node) => node.address)
   const service = platform === 'compose' ? nodes.find(isOnLoopback) : undefined
@@ -50,18 +44,15 @@ export interface ComposeParts {
   readonly volumes: Readonly<Record<string, object>>
 }
 
-/**
- * Returns a node's compose service and volumes. `folder` is the cluster's folder relative to the compose file, such as
- * `./cluster/prod`.
- */
+/** `folder` is the way from the compose file to the cluster's folder, such as `./cluster/prod`. */
 export function composeParts(node: ClusterNode, folder: string): ComposeParts {
   const port = portOf(node.address)
   const [data, logs] = [`${node.name}-data`, `${node.name}-logs`]
   const source = `${folder}/${node.name}`.replaceAll('$', () => '$$')
-  const statusFlags = [`-address=https://127.0.0.1:${port}`, '-ca-cert=ca.pem', `-tls-server-name=${node.name}`]
+  const asked = [`-address=https://127.0.0.1:${port}`, '-ca-cert=ca.pem', `-tls-server-name=${node.name}`]
   const service = {
     image: `openbao/openbao:${OPENBAO_VERSION}`,
-    // The image's default entry point would try to take ownership of the mounted files.
+    // The image's own entry point would try to take over the mounted files.
     entrypoint: ['bao'],
     command: ['server', '-config=server.hcl'],
     user: 'openbao',
@@ -77,7 +68,7 @@ export function composeParts(node: ClusterNode, folder: string): ComposeParts {
       `${logs}:/openbao/logs`,
     ],
     logging: { driver: 'local' },
-    healthcheck: { test: ['CMD', 'bao', 'status', ...statusFlags], interval: '5s', timeout: '5s', start_period: '60s' },
+    healthcheck: { test: ['CMD', 'bao', 'status', ...asked], interval: '5s', timeout: '5s', start_period: '60s' },
   }
   return { services: { [node.name]: service }, volumes: { [data]: {}, [logs]: {} } }
 }
@@ -138,7 +129,7 @@ function logRotation({ server }: ClusterDescription): string {
 function haproxy({ nodes, server }: ClusterDescription, balancer: string): string {
   const servers = nodes.map(({ name, address }) => {
     const host = hostOf(address)
-    // HAProxy's `verifyhost` only supports DNS names, not IP addresses.
+    // HAProxy compares DNS names alone.
     const verified = /^[\d.]+$|:/.test(host) ? '' : ` verifyhost ${host}`
     return `  server ${name} ${address.slice('https://'.length)}${verified}`
   })

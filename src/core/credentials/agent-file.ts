@@ -1,7 +1,4 @@
-/**
- * The format of `agent.json` in a role's credential folder. The file has the settings from plenum.yaml that the agent
- * needs, and no secrets.
- */
+/** `agent.json` in a role's credential folder: all that an agent needs to know of plenum.yaml. It holds no secret. */
 import { z } from 'zod'
 import type { FolderVault } from '../../vault/service-folder.ts'
 import { parseRecord } from '../../base/json/record.ts'
@@ -10,7 +7,7 @@ export const AGENT_FILE = 'agent.json'
 
 export interface AgentFile extends FolderVault {
   readonly format: 1
-  /** The role's name in Vault. */
+  /** Its name in Vault. */
   readonly role: string
   readonly mount: string
   readonly port?: number | undefined
@@ -18,7 +15,7 @@ export interface AgentFile extends FolderVault {
   readonly refreshMs: number
   /** The name of a PEM file in the folder, with a client certificate and its key. */
   readonly certificate?: string | undefined
-  /** The settings for logging in with a platform token. Default: log in with the AppRole credentials in the folder. */
+  /** Default: AppRole, with the files of the folder. */
   readonly platform?: { readonly mount: string; readonly tokenFile: string } | undefined
 }
 
@@ -36,7 +33,7 @@ const FILE = z.object({
   platform: z.object({ mount: z.string(), tokenFile: z.string() }).optional(),
 })
 
-/** Parses `agent.json`. Returns undefined if it is invalid or has a different format version. */
+/** Undefined if the text is damaged or has another format. */
 export function parseAgentFile(text: string): AgentFile | undefined {
   return FILE.safeParse(parseRecord(text)).data
 }

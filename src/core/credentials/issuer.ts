@@ -1,7 +1,6 @@
 /**
- * Records who issued a secret ID, and on which machine. Both are stored in the secret ID's metadata, which Vault copies
- * into every token and writes to the audit log in plaintext. The issuer supplies these values, so they are
- * informational and could be forged.
+ * Who issued a secret ID, and on which machine. Both are stored in its metadata, which Vault copies into every token and
+ * writes to the audit log in plaintext. The issuer writes them, so they are a record and no proof.
  */
 import { hostname } from 'node:os'
 import { visible } from '../../base/sensitive/index.ts'
@@ -9,7 +8,7 @@ import { type Hub, namePrefix } from '../../hub/index.ts'
 import { lookupSelf, type TokenInfo, type VaultClient } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/index.ts'
 
-/** A field is undefined if it was not recorded. */
+/** Each is undefined if it was not recorded. */
 export interface Issuer {
   /** `person:ada`, `role:renew`, or `token:` and the token's display name. */
   readonly issuer: string | undefined
@@ -19,10 +18,7 @@ export interface Issuer {
 
 const MAX_LENGTH = 128
 
-/**
- * Returns the issuer metadata for a new secret ID. It avoids the keys `username` and `role`, which identify the
- * requester in the audit log.
- */
+/** The keys are not `username` or `role`, by which readers of the audit log tell who made a request. */
 export async function issuerMetadata(
   hub: Hub,
   client: VaultClient,
@@ -30,7 +26,7 @@ export async function issuerMetadata(
 ): Promise<Record<string, string>> {
   const token = await unlessDenied(() => lookupSelf(client, signal))
   const record = { issuer: token === 'hidden' ? '' : labelOf(hub, token), machine: hostname() }
-  // Vault rejects empty metadata values.
+  // Vault refuses an empty value.
   return Object.fromEntries(
     Object.entries(record).flatMap(([key, value]) => (value === '' ? [] : [[key, value.slice(0, MAX_LENGTH)]])),
   )

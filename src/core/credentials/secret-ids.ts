@@ -1,7 +1,4 @@
-/**
- * Lists the secret IDs of all of a hub's roles, including those issued on other machines, and revokes the tokens
- * created with them.
- */
+/** The secret IDs of all of a hub's roles, wherever they were issued, and the tokens that they gave. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, AUTH_MOUNT, shortRoleName } from '../../hub/index.ts'
 import {
@@ -20,11 +17,11 @@ import { type Issuer, issuerIn } from './issuer.ts'
 import { timerRoles } from './timer-roles.ts'
 
 export interface HubSecretId extends SecretIdInfo, Issuer {
-  /** The role's short name. */
+  /** The short name. */
   readonly role: string
   /** The role's name in Vault. */
   readonly name: string
-  /** The maximum TTL of the role's tokens if they are batch tokens, which cannot be revoked. */
+  /** How long its tokens live, if they are batch tokens, which cannot be revoked. */
   readonly batchSeconds: number | undefined
 }
 
@@ -33,7 +30,7 @@ interface Connected {
   readonly signal: AbortSignal
 }
 
-/** Returns the hub's AppRole roles, including the timers' roles. */
+/** The hub's roles that log in with AppRole, those of the timers included. */
 export function rolesWithSecretIds(
   hub: Pick<OpenHub, 'hub' | 'target'>,
 ): { readonly name: string; readonly short: string }[] {
@@ -45,10 +42,7 @@ export function rolesWithSecretIds(
   ]
 }
 
-/**
- * Lists the secret IDs of all roles. `hidden` contains the short names of the roles whose secret IDs this token may not
- * list.
- */
+/** `hidden` has the short names of the roles whose secret IDs this token may not list. */
 export async function listHubSecretIds(
   at: Pick<OpenHub, 'hub' | 'target'> & Connected,
 ): Promise<{ secretIds: HubSecretId[]; hidden: string[] }> {
@@ -70,9 +64,8 @@ export async function listHubSecretIds(
 }
 
 /**
- * Revokes the service tokens created with these secret IDs, except the caller's own token. Tokens are matched by the
- * serial number of their secret ID. If a secret ID has no serial number, all of the role's tokens without one are
- * revoked.
+ * Revokes the service tokens of these secret IDs, except the caller's. A token carries the serial of its secret ID, so
+ * those of a role's secret IDs without one cannot be told apart, and all end.
  */
 export async function endTokensOf(
   { client, signal }: Connected,

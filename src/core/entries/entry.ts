@@ -1,7 +1,4 @@
-/**
- * The `Entry` type that the entry commands use. It combines an entry's declaration in plenum.yaml with its version
- * metadata in Vault.
- */
+/** One entry as the everyday commands see it: what plenum.yaml declares, beside what Vault knows of its versions. */
 import { locate, placesOf } from '../apply/index.ts'
 import {
   type DeclaredEntry,
@@ -32,10 +29,7 @@ export function declaredEntry(declared: DeclaredEntry, stored: SecretVersions | 
   return { kind, id, path, copies, project, declared, stored }
 }
 
-/**
- * Returns the undeclared entry at `path` as a one-item list. The list is empty if the path contains only a copy of a
- * shared entry.
- */
+/** Empty for a copy, which is no entry of its own. */
 export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions): Entry[] {
   const located = locate(placesOf(hub, teamFolders(hub)), path)
   if (located === undefined || isCopy(stored.customMetadata) || stored.currentVersion === 0) return []
@@ -48,11 +42,11 @@ export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions):
   return [usual.path === path ? { ...entry, ...usual } : entry]
 }
 
-/** Returns a message if a declared entry is stored at a different path, because an apply has not moved it yet. */
+/** Says so if a declared entry has no value at its path because an apply has yet to move it there. */
 export function notMoved(hub: Hub, entry: Entry, sameId: readonly Entry[]): string | undefined {
   if (entry.declared === undefined || isLive(entry.stored)) return undefined
   const original = sameId.find(({ stored }) => isLive(stored) && isMarkedFor(stored?.customMetadata ?? {}, hub.name))
-  return original && `stored in Vault at ${visible(original.path)}, which is not the path that this plenum.yaml expects`
+  return original && `Vault has it at ${visible(original.path)}, not where this plenum.yaml says`
 }
 
 export const NOT_MOVED_HINT = 'update your checkout, or run `plenum apply` first'
@@ -62,7 +56,7 @@ export function isLive(stored: SecretVersions | undefined): boolean {
   return newest !== undefined && stateOf(newest) === 'kept'
 }
 
-/** Returns when `delete_version_after` will delete the newest version, in Unix ms. */
+/** When `delete_version_after` will delete the newest version, in Unix ms. */
 export function expiresAt(stored: SecretVersions | undefined): number | undefined {
   return isLive(stored) ? stored?.versions.at(-1)?.deletedAt : undefined
 }
@@ -80,7 +74,7 @@ export function titleOf({ kind, id }: Pick<Entry, 'kind' | 'id'>): string {
   return `${kind} ${visible(id)}`
 }
 
-/** Returns the declared fields that copy their value from this entry. */
+/** The declared fields that copy their value from this entry. */
 export function copiersOf(
   hub: Hub,
   { path }: Pick<Entry, 'path'>,

@@ -1,7 +1,4 @@
-/**
- * Collects edits to a hub's files in memory, so that the result can be validated and confirmed before any file is
- * written.
- */
+/** Collects edits of a hub's files in memory, so that the hub can be checked and the person asked before one is written. */
 import { accessSync, constants, existsSync, realpathSync, rmSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { type Hub, type HubFiles, loadHub, NotEditable } from '../../hub/index.ts'
@@ -12,7 +9,7 @@ import { writePublicFile } from '../../base/system/public-files.ts'
 
 export class FileEdits {
   readonly #open: OpenHub
-  /** The original contents by path. The value is undefined for a file that did not exist. */
+  /** Undefined for a file that was not there. */
   readonly #before = new Map<string, Buffer | undefined>()
   readonly #after = new Map<string, Buffer>()
   readonly #written: string[] = []
@@ -48,7 +45,7 @@ export class FileEdits {
     this.#result = undefined
   }
 
-  /** Edits a file's text, preserving its encoding. @throws {CommandError} */
+  /** Keeps the file's encoding. @throws {CommandError} */
   edit(path: string, change: (text: string) => string): void {
     try {
       this.replace(path, encodeLike({ bytes: this.bytes(path) }, change(this.text(path))))
@@ -57,37 +54,30 @@ export class FileEdits {
     }
   }
 
-  /** Returns the hub with the edits applied. @throws {ProblemsError} if the edits make plenum.yaml invalid. */
+  /** The hub as it is with the edits. @throws {ProblemsError} if they break a rule of plenum.yaml. */
   result(): OpenHub {
     this.#result ??= this.#load()
     return this.#result
   }
 
-  /**
-   * Returns the edited hub for each other environment. Empty if no environment has overrides.
-   * @throws {ProblemsError}
-   */
+  /** The hub with the edits in each other environment. Empty where all declare the same. @throws {ProblemsError} */
   elsewhere(): Map<string, Hub> {
     return new Map(this.#differing().map((name) => [name, this.#hubIn(name, this.result().files)]))
   }
 
-  /** Writes the edited files. @throws {CommandError} if a file has changed on disk since it was read. */
+  /** @throws {CommandError} if somebody has edited one of the files since it was read. */
   write(): void {
     for (const [path, bytes] of this.#after) {
       if (!isEqual(onDisk(path), this.#before.get(path)))
-        throw new CommandError(
-          'entry-race',
-          `${shown(path)} changed on disk while this command was running, so nothing was saved`,
-          {
-            hint: 'run the command again',
-          },
-        )
+        throw new CommandError('entry-race', `${shown(path)} was edited at the same time, so nothing was saved`, {
+          hint: 'run it again',
+        })
       writePublicFile(path, bytes, 0o600)
       this.#written.push(path)
     }
   }
 
-  /** Undoes `write`, skipping files that have changed on disk since then. */
+  /** Undoes `write`, except in a file that somebody has edited since. */
   takeBack(): void {
     for (const path of this.#written.splice(0).filter((one) => isEqual(onDisk(one), this.#after.get(one)))) {
       const before = this.#before.get(path)
@@ -101,7 +91,7 @@ export class FileEdits {
     const files: HubFiles = { ...open.files, read: (path) => this.#after.get(path) ?? open.files.read(path) }
     if (!this.changesDeclarations) return { ...open, files }
     const hub = this.#hubIn(open.environment, files)
-    // Load the other environments too, because their overrides may conflict with the edited declaration.
+    // An override of another environment may not fit to the edited declaration.
     for (const other of this.#differing()) this.#hubIn(other, files)
     return { ...open, files, hub }
   }
@@ -122,21 +112,19 @@ export class FileEdits {
       loaded.errors.map(problemOf).map(({ code, message, hint }) => ({
         code,
         hint,
-        message: `nothing was saved, because the change would cause this error: ${message}`,
+        message: `nothing was saved, because it would give ${message}`,
       })),
     )
   }
 }
 
 export function notEditable(path: string, why: string): CommandError {
-  return new CommandError('entry-not-editable', `cannot edit ${shown(path)} automatically: ${why}`, {
-    hint: 'edit the file manually, then run `plenum apply`',
+  return new CommandError('entry-not-editable', `${shown(path)} cannot be changed in place: ${why}`, {
+    hint: 'edit the file, and run `plenum apply`',
   })
 }
 
-/**
- * Throws if the file is read-only. Files are replaced by a rename, which would otherwise ignore the old file's mode.
- */
+/** A new file is renamed over the old one, which the mode of the old one would not prevent. */
 function requireWritable(path: string): void {
   const refusal = (cause?: unknown) =>
     new CommandError('file-unwritable', `${shown(path)} is read-only, so nothing was saved`, {

@@ -1,7 +1,4 @@
-/**
- * Reads the metadata of all entries that the token may see, using as few requests as the server and the token's
- * permissions allow.
- */
+/** Reads the metadata of all entries that the token may see, with as few requests as the server and its rights allow. */
 import { placesOf, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { foldersOfProject, isCopy } from '../../hub/index.ts'
@@ -18,28 +15,25 @@ import { type Reading, requireCurrentCheckout } from './refusals.ts'
 import { visibleCopy } from './team-copies.ts'
 import { unlistedPaths } from './undeclared.ts'
 
-/** Version metadata by path. */
+/** By path. */
 type Seen = Map<string, SecretVersions | 'hidden' | undefined>
 
 export interface Survey {
   readonly entries: Entry[]
-  /** The declared or listed paths whose metadata the token may not read. */
+  /** The paths that are declared or listed, and whose metadata the token may not read. */
   readonly hidden: readonly string[]
-  /** The paths that contain copies of shared entries. */
+  /** The paths that hold copies of shared entries. */
   readonly copies: readonly string[]
-  /** All metadata that was read, including that of copies, by path. */
+  /** The metadata that was read, also of copies, by path. */
   readonly stored: ReadonlyMap<string, SecretVersions | undefined>
-  /** Checks whether the token may list this folder. If not, only the folder's declared entries are found. */
+  /** Whether the token may list this folder. Elsewhere only declared entries are found. */
   isListed(folder: string): boolean
 }
 
 interface Narrowing {
-  /**
-   * Limits the survey to this project's folders, excluding entries that other projects declare in them. Default: the
-   * whole hub.
-   */
+  /** Only the folders of this project, without what other projects declare there. Default: the whole hub. */
   readonly project?: string | undefined
-  /** Metadata that the caller already has, by path. These entries are not requested again individually. */
+  /** What the caller knows already, by path. It saves the requests for single entries. */
   readonly known?: ReadonlyMap<string, SecretVersions> | undefined
 }
 
@@ -47,15 +41,12 @@ interface Surveying extends Reading, Pick<Narrowing, 'known'> {
   readonly skipped: ReadonlySet<string>
 }
 
-/** Returns all entries that the token may see, including deleted ones. @throws {CommandError | VaultError} */
+/** Deleted entries are among them. @throws {CommandError | VaultError} */
 export async function readInventory(reading: Reading): Promise<Entry[]> {
   return (await surveyEntries(reading)).entries
 }
 
-/**
- * Returns the visible entries, along with the paths and folders that the token could not read.
- * @throws {CommandError | VaultError}
- */
+/** The inventory, and what may be missing from it. @throws {CommandError | VaultError} */
 export async function surveyEntries(given: Reading, { project, known }: Narrowing = {}): Promise<Survey> {
   const { hub } = given
   const skipped = new Set(hub.entries.flatMap((one) => ((project ?? one.project) === one.project ? [] : one.path)))
@@ -94,8 +85,8 @@ export async function surveyEntries(given: Reading, { project, known }: Narrowin
     if (stored !== 'hidden') seen.set(path, stored)
   const shown = new Map([...seen].flatMap(([path, stored]) => (stored === 'hidden' ? [] : [[path, stored] as const])))
   if (listed.length === 0 && shown.size === 0)
-    throw new CommandError('entry-denied', `this token may not see any entries of hub ${hub.name}`, {
-      hint: "ask the hub's operator for access, or log in again if the token has expired",
+    throw new CommandError('entry-denied', `this token may see nothing of hub ${hub.name}`, {
+      hint: "ask the hub's operator for access; if the token has ended, sign in again",
     })
   const entries = [
     ...hub.entries
@@ -110,15 +101,11 @@ export async function surveyEntries(given: Reading, { project, known }: Narrowin
   return { entries, hidden, copies, stored: shown, isListed: (folder) => isListed(`${folder}/`) }
 }
 
-/**
- * Like `surveyEntries`, but substitutes the team's copy for each shared entry that the token may not see. Only for
- * read-only commands.
- * @throws {CommandError | VaultError}
- */
+/** For commands that only read: a copy stands in for each shared entry that is hidden. @throws {CommandError | VaultError} */
 export async function surveyWithCopies(reading: Reading): Promise<Survey> {
   const survey = await surveyEntries(reading)
   const hidden = new Set(survey.hidden)
-  // If a team has its own entry with the same ID, its DAGs get that entry instead of the shared one.
+  // A team's own entry hides a shared one with the same id from its DAGs.
   const own = new Set(survey.entries.flatMap(({ kind, id, stored }) => (isLive(stored) ? `${kind}:${id}` : [])))
   const originals = reading.hub.entries.filter(({ kind, id, path }) => hidden.has(path) && !own.has(`${kind}:${id}`))
   const found = await mapBounded(originals, reading.client.pace, (one) => visibleCopy(reading, one))
@@ -131,10 +118,7 @@ export async function surveyWithCopies(reading: Reading): Promise<Survey> {
   }
 }
 
-/**
- * Error codes with which a server may reject a list that includes metadata, even though it allows listing names and
- * reading single entries.
- */
+/** How a server refuses one list with all metadata, although it may give names and single entries. */
 const NO_DETAILS: readonly string[] = [
   'vault-denied',
   'vault-not-found',
@@ -147,7 +131,7 @@ async function readFolder(reading: Surveying, folder: string): Promise<Seen> {
   const { hub, client, signal } = reading
   try {
     const detailed = await listSecretVersions(client, hub.vault.mount, folder, signal)
-    // A server that does not support this list may respond as if the folder were empty.
+    // A server without this list may answer as for an empty folder.
     if (detailed.size > 0) return detailed
   } catch (error) {
     if (!(error instanceof VaultError) || !NO_DETAILS.includes(error.code)) throw error

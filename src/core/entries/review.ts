@@ -1,9 +1,8 @@
 /**
- * The steps of every change to a single entry: describe the change without showing values, ask for confirmation, write
- * the files, then write to Vault.
+ * The way of every change to one entry: say what changes without a value, ask, write the files, then Vault.
  *
- * Invariant: the files and Vault change together. If Vault rejects the write, the files are restored. If Vault's
- * response is lost, the files keep the change, so that the next apply completes it.
+ * Invariant: files and Vault change together. If Vault refuses, the files are put back. If its answer is lost they stay,
+ * so that the next apply finishes the change.
  */
 import { rightsOn } from '../apply/index.ts'
 import { accessOf, HUB, type Hub, isCopy, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
@@ -31,52 +30,49 @@ export interface EntryReview {
   readonly id: string
   readonly newId?: string
   readonly environment: string
-  /** The entry's current version, which the change is based on. 0 if it has none. */
+  /** The version that the change follows, or 0. */
   readonly follows: number
-  /** The changed fields. `place` describes where a field is changed in addition to Vault, such as a file. */
+  /** `place` says where else than in Vault the field changes. */
   readonly fields: readonly {
     readonly name: string
     readonly change: 'added' | 'changed' | 'removed'
     readonly place: string | null
   }[]
   readonly files: readonly string[]
-  /** Warnings and side effects of the change. */
+  /** What else follows from it. */
   readonly notes: readonly string[]
-  /** The command that undoes the change. */
+  /** The command that takes it back. */
   readonly undo: string | null
 }
 
 export interface ChangeOptions extends EntryOptions {
-  /** Asks for confirmation. Called only if something would change. */
+  /** Only called if something would change. */
   readonly approve: (review: EntryReview) => Promise<boolean>
 }
 
 export interface EntryChanged extends EntryReview {
   readonly status: 'saved' | 'unchanged' | 'declined'
-  /** The entry's newest version after the change. */
+  /** The newest version afterwards. */
   readonly version: number
-  /** Errors from steps that ran after the change was saved. The next apply completes those steps. */
+  /** What failed after the change was saved, and is left to an apply. */
   readonly unfinished: readonly string[]
 }
 
 interface Proposal extends Pick<EntryReview, 'action' | 'newId' | 'fields' | 'notes' | 'undo'> {
   readonly entry: Entry
-  /** The entry's new path, for a rename. */
+  /** Where a rename puts it. */
   readonly newPath?: string
   readonly edits: FileEdits
-  /** Makes the change in Vault and returns the newest version. Undefined if there is nothing to change. */
+  /** Makes the change in Vault, and returns the newest version. Undefined when all is as it was asked for. */
   readonly save: (() => Promise<number>) | undefined
-  /** Returns the steps to run after saving: updating the marks and the copies. */
+  /** The steps that follow: marks and copies. */
   readonly finish: (version: number) => readonly (() => Promise<void>)[]
 }
 
-/**
- * Asks for approval of a change, then saves it to the files and to Vault.
- * @throws {CommandError | ProblemsError | VaultError}
- */
+/** @throws {CommandError | ProblemsError | VaultError} */
 export async function propose(
   session: Session,
-  { entry, newPath, edits, save, finish, ...summary }: Proposal,
+  { entry, newPath, edits, save, finish, ...said }: Proposal,
   { approve }: ChangeOptions,
 ): Promise<EntryChanged> {
   const { hub } = edits.result()
@@ -85,13 +81,13 @@ export async function propose(
     id: entry.id,
     environment: session.environment,
     follows: versionOf(entry),
-    ...summary,
+    ...said,
     files: edits.paths.map((path) => shown(path)),
-    notes: [...new Set([...summary.notes, ...commonNotes(session, entry, edits)])],
+    notes: [...new Set([...said.notes, ...commonNotes(session, entry, edits)])],
   }
   const untouched = { ...review, version: review.follows, undo: null, unfinished: [] }
   if (save === undefined) return { ...untouched, status: 'unchanged' }
-  requireRoomForMarks(entry, summary.action)
+  requireRoomForMarks(entry, said.action)
   if (!(await approve(review))) return { ...untouched, status: 'declined' }
   session.signal.throwIfAborted()
   await withStore(session, entry, requireUnchanged)
@@ -106,14 +102,11 @@ export async function propose(
       unfinished.push(error.message)
     }
   }
-  if (summary.action !== 'remove') await warnOfWrittenExpiry(hub, [newPath ?? entry.path], session)
+  if (said.action !== 'remove') await warnOfWrittenExpiry(hub, [newPath ?? entry.path], session)
   return { ...review, status: 'saved', version, unfinished }
 }
 
-/**
- * Throws if Vault would reject the entry's marks. Marks are written after the value, so a rejection at that point would
- * leave the change incomplete.
- */
+/** Marks are written after the value, where a refusal would leave the change unfinished. */
 function requireRoomForMarks(entry: Entry, action: EntryReview['action']): void {
   if (action === 'remove') return
   const present = entry.stored?.customMetadata ?? {}
@@ -125,25 +118,18 @@ function requireRoomForMarks(entry: Entry, action: EntryReview['action']): void 
     throw new CommandError('vault-too-large', visible(`${titleOf(entry)}: ${problem}`), { hint: METADATA_HINT })
 }
 
-/**
- * Throws if the entry cannot be changed. Called before prompting, so that the user does not type a value in vain.
- * @throws {CommandError | VaultError}
- */
+/** Refuses before anybody has typed a value. @throws {CommandError | VaultError} */
 export async function requireChangeable({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
   const marks = entry.stored?.customMetadata ?? {}
   if (isMarked(marks) && !isMarkedFor(marks, hub.name))
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} belongs to hub ${visible(marks[HUB] ?? '')}`, {
-      hint: 'change the entry from that hub',
+      hint: 'change it there',
     })
   // The next apply would overwrite the change with the original's value.
   if (isCopy(marks) && isLive(entry.stored))
-    throw new CommandError(
-      'entry-decided-elsewhere',
-      `${titleOf(entry)} at ${visible(entry.path)} is a copy, not the original`,
-      {
-        hint: "this plenum.yaml and Vault disagree on the entry's path: update your checkout, or run `plenum apply` first",
-      },
-    )
+    throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} is only a copy at ${visible(entry.path)}`, {
+      hint: 'this plenum.yaml and Vault disagree on where it belongs: update your checkout, or run `plenum apply` first',
+    })
   const path = `${mount}/data/${entry.path}`
   const may = await rightsOn(client, [path], signal)
   if (may(path, 'create', 'update', 'patch') === false) throw await denied({ hub, client, signal }, entry, 'write')
@@ -157,7 +143,7 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)}: ${misplaced}`, { hint: NOT_MOVED_HINT })
 }
 
-/** Returns a note for each other environment that the edits affect. */
+/** One note for each other environment that the edits reach. */
 export function forOtherEnvironments(session: Session, edits: FileEdits, note: (other: string) => string): string[] {
   const { hub, environment } = session
   if (edits.paths.length === 0) return []
@@ -183,10 +169,9 @@ async function saveWithFiles(edits: FileEdits, save: () => Promise<number>): Pro
       edits.takeBack()
       throw error
     }
-    const files =
-      edits.paths.length === 0 ? '' : '. The files were changed, and `plenum plan` shows what remains to be applied'
+    const files = edits.paths.length === 0 ? '' : '; the files have the change, and `plenum plan` shows what is left'
     throw new CommandError(error.code, error.message, {
-      hint: `Vault may or may not have saved the change: check the entry's history${files}`,
+      hint: `whether Vault has saved it is not known: look at its history${files}`,
       cause: error,
     })
   }
@@ -196,9 +181,9 @@ function commonNotes(session: Session, { stored }: Entry, edits: FileEdits): str
   const { hub, target, environment } = session
   const notes =
     stored?.customMetadata[SOURCE] === 'sync'
-      ? ["this entry was synced from Airflow's database, and its row in the database will not be changed"]
+      ? ["sync brought it from Airflow's database, whose row stays as it is"]
       : []
-  // After `plenum adopt` adds a compose service, the embedded store still exists, but Airflow does not read from it.
+  // An adoption with a compose service leaves the embedded store behind, which Airflow does not read.
   if (
     hub.environments.get('compose')?.kind === 'remote' &&
     target.kind === 'embedded' &&
@@ -206,7 +191,7 @@ function commonNotes(session: Session, { stored }: Entry, edits: FileEdits): str
     target.listen === undefined
   )
     notes.push(
-      `Airflow's containers use the \`compose\` environment, not ${environment}: pass -e compose to change their values`,
+      `Airflow's containers read the environment compose, not ${environment}: add -e compose to change what they get`,
     )
   return [...notes, ...policyNotes(session, edits)]
 }
@@ -215,5 +200,5 @@ export function policyNotes({ hub, target }: Session, edits: FileEdits): string[
   if (!edits.changesDeclarations) return []
   const before = accessOf(hub, target).policies
   const changed = [...accessOf(edits.result().hub, target).policies].filter(([name, text]) => before.get(name) !== text)
-  return changed.map(([name]) => `policy ${name} must also be updated: run \`plenum apply\` afterwards`)
+  return changed.map(([name]) => `policy ${name} has to follow: run \`plenum apply\` afterwards`)
 }

@@ -1,7 +1,6 @@
 /**
- * With `teams: apart`, a team may not read the original of an entry that is shared with it. Read-only commands use the
- * team's copy instead, as its DAGs do. The resulting `Entry` has the copy's path and versions, and must never be
- * written to.
+ * With `teams: apart`, a team may not see the original of an entry that is shared with it. Commands that only read use
+ * the team's copy instead, as its DAGs do. Such an entry has the path and the versions of the copy, so never write to it.
  */
 import {
   type DeclaredEntry,
@@ -17,7 +16,7 @@ import { locate, placesOf, unlessDenied } from '../apply/index.ts'
 import { declaredEntry, type Entry, isLive } from './entry.ts'
 import type { Reading } from './refusals.ts'
 
-/** Returns a copy of the shared entry that the login may see, or undefined if there is none. @throws {VaultError} */
+/** Undefined if the login may see no copy. @throws {VaultError} */
 export async function visibleCopy(
   { hub, client, signal }: Reading,
   declared: DeclaredEntry,
@@ -33,10 +32,7 @@ export async function visibleCopy(
   return absent
 }
 
-/**
- * Returns the project whose tasks read the entry at this path, or undefined if the path is in the folder that all teams
- * read.
- */
+/** The project whose tasks read the entry at this path. Undefined for the folder that all teams read. */
 export function projectReading(hub: Hub, { project, path, declared }: Entry): string | undefined {
   if (declared === undefined || declared.path === path) return project
   return projectNamed(hub, locate(placesOf(hub, teamFolders(hub)), path)?.team)
@@ -46,10 +42,7 @@ export function isSharedWith({ project: owner, sharedWith = [] }: DeclaredEntry,
   return owner !== project && (sharedWith === 'all' || sharedWith.includes(project))
 }
 
-/**
- * Returns the entries that other projects share with `project`, at the paths that its tasks read. Their versions are
- * not loaded.
- */
+/** What other projects share with this one, at the paths that its tasks read. The versions are not read. */
 export function entriesSharedWith(hub: Hub, project: string): Entry[] {
   return hub.entries.flatMap((declared) => {
     if (declared.kind === 'secret' || !isSharedWith(declared, project)) return []

@@ -1,6 +1,6 @@
 /**
- * Determines who wrote or deleted a version, using Vault's own record and Plenum's change record. Vault records the
- * token's display name, which is the same for every AppRole role. OpenBao records nothing.
+ * Names who wrote or deleted a version, from what Vault has recorded and from the change record. Vault records a token's
+ * display name, which is the same for every AppRole role; OpenBao records nothing.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { attribute, type Attribution } from '../../hub/change-authors.ts'
@@ -11,31 +11,29 @@ import type { SecretVersion, SecretVersions, VaultClient } from '../../vault/ind
 const SAME_COMMAND_MS = 10_000
 
 export interface Writer {
-  /** `role NAME`, a user name, or the token's display name. Null if unknown. */
+  /** `role NAME`, a person, or the display name of the token. Null if it is not known. */
   readonly writtenBy: string | null
   readonly writtenBySource: Attribution['source']
-  /** The writer's entity ID. Set if Vault's own record identifies only the auth method. */
+  /** The writer's entity ID, if Vault's own record names only the auth method. */
   readonly writtenByEntity?: string
-  /**
-   * The writer's own change record, which Vault does not verify. Null if there is none, as for a write outside Plenum.
-   */
+  /** What the writer reported, unchecked by Vault. Null without a change record, as for a write outside Plenum. */
   readonly reported: ChangeRecord | null
 }
 
-/** The stored information about one write or deletion. */
+/** What is stored about one write or deletion. */
 export interface Trace {
   readonly actor?: string | undefined
   readonly entity?: string | undefined
   readonly record?: ChangeRecord | undefined
-  /** Set if `actor` comes from a change record rather than from Vault. */
+  /** The actor is taken from a change record too. */
   readonly isReported?: true
 }
 
-/** Who originally wrote a version and when. A rename, move, promotion or restore preserves this information. */
+/** Who wrote a version and when, which a rename, move, promotion or restore does not change. */
 export interface Authorship extends Writer {
   /** ISO 8601. */
   readonly writtenAt: string
-  /** Who copied the version to this path and when. Set only for copied versions. */
+  /** Set if the version was copied here: by whom, and when. */
   readonly copied?: Writer & { readonly at: string }
 }
 
@@ -44,10 +42,7 @@ export function traceOfWrite({ customMetadata }: SecretVersions, one: SecretVers
   return { actor: one.createdBy, entity: one.createdByEntity, record }
 }
 
-/**
- * Returns the write that first stored a version's value: the version's own write, or the original write if the version
- * was copied.
- */
+/** The write that first stored a version's value. It is the version's own, unless that was copied. */
 export function firstWrite(stored: SecretVersions, one: SecretVersion): { readonly at: number; readonly trace: Trace } {
   const trace = traceOfWrite(stored, one)
   const origin = trace.record?.origin
@@ -68,9 +63,7 @@ export function authorshipOf(
   return { writtenAt: new Date(at).toISOString(), ...identify(trace), ...(copied && { copied }) }
 }
 
-/**
- * Checks whether two versions appear to have been copied by the same command, based on their writers and timestamps.
- */
+/** Whether one command copied both versions, as far as their writers and times tell. */
 export function isSameCopy(a: Authorship['copied'], b: Authorship['copied']): boolean {
   if (a === undefined || b === undefined) return false
   const writer = ({ writtenBy, writtenByEntity, reported }: Writer): string =>
@@ -88,7 +81,7 @@ export function traceOfNewest(stored: SecretVersions | undefined): Trace {
   return stored === undefined || newest === undefined ? {} : traceOfWrite(stored, newest)
 }
 
-/** Identifies the writer of a trace. `roles` maps entity IDs to their AppRole roles, where known. */
+/** `roles` has the AppRole role of each entity, as far as it is known. */
 export function writerOf(trace: Trace, roles: ReadonlyMap<string, string | undefined> = new Map()): Writer {
   const entity = unnamedEntity(trace)
   const role = entity === undefined ? undefined : roles.get(entity)
@@ -99,10 +92,7 @@ export function writerOf(trace: Trace, roles: ReadonlyMap<string, string | undef
   return { writtenBy: by, writtenBySource, ...unresolved, reported: trace.record === undefined ? null : record }
 }
 
-/**
- * Looks up the roles of the traces' entities in Vault, and returns a `writerOf` function that uses them.
- * @throws {VaultError}
- */
+/** Returns `writerOf` with the roles that Vault knows for these traces. @throws {VaultError} */
 export async function readWriters(
   { client, signal }: { readonly client: VaultClient; readonly signal: AbortSignal },
   traces: readonly Trace[],
@@ -114,10 +104,7 @@ export async function readWriters(
   return (trace) => writerOf(trace, roles)
 }
 
-/**
- * Returns the entity ID if the display name does not identify a user. Auth methods other than AppRole append the user
- * name to the mount name, as in `userpass-analyst`.
- */
+/** Other auth methods put the person's name after that of their mount: `userpass-analyst`. */
 function unnamedEntity({ actor = '', entity }: Trace): string | undefined {
   return actor.includes('-') && !actor.endsWith('approle') ? undefined : entity
 }

@@ -1,7 +1,4 @@
-/**
- * Checks with the Kubernetes API whether service accounts have permissions that expose another account's token or
- * credentials.
- */
+/** Asks the API server whether service accounts may do what would give them another account's token or credentials. */
 import { CommandError } from '../../base/findings/failure.ts'
 import type { ServiceAccount } from '../../hub/index.ts'
 import type { Kubectl } from './kubectl.ts'
@@ -9,10 +6,7 @@ import type { Kubectl } from './kubectl.ts'
 const controllers = (group: string, resources: readonly string[]) =>
   resources.flatMap((resource) => ['create', 'patch', 'update'].map((verb) => ({ verb, group, resource })))
 
-/**
- * The risky permissions. Anyone who can create a pod or a pod controller can choose its service account and mount any
- * Secret.
- */
+/** Whoever creates a pod, or a controller of pods, chooses its account and its Secrets. */
 const PERMISSIONS = Object.entries({
   'create pods': [{ verb: 'create', resource: 'pods' }],
   'exec into pods': ['create', 'get'].map((verb) => ({ verb, resource: 'pods', subresource: 'exec' })),
@@ -24,11 +18,7 @@ const PERMISSIONS = Object.entries({
   'create tokens': [{ verb: 'create', resource: 'serviceaccounts', subresource: 'token' }],
 }).flatMap(([name, all]) => all.map((attributes) => ({ name, attributes })))
 
-/**
- * Returns each account's namespace-wide risky permissions, in the order of `accounts`. The access reviews store nothing
- * in the cluster.
- * @throws {CommandError}
- */
+/** For each account, in their order, what it may do in the whole namespace. Nothing is stored. @throws {CommandError} */
 export async function riskyPermissions(
   kubectl: Kubectl,
   accounts: readonly ServiceAccount[],
@@ -52,7 +42,7 @@ export async function riskyPermissions(
   )
   const answers = printed.reveal().match(/^(?:true|false)$/gm) ?? []
   if (answers.length !== items.length)
-    throw new CommandError('kubectl-failed', 'kubectl did not return a result for every access review')
+    throw new CommandError('kubectl-failed', 'kubectl did not answer every access review')
   return accounts.map((_, index) => {
     const allowed = PERMISSIONS.filter((_one, at) => answers[index * PERMISSIONS.length + at] === 'true')
     return [...new Set(allowed.map(({ name }) => name))]

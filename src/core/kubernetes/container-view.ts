@@ -1,7 +1,4 @@
-/**
- * Determines what a container would see: its environment variables, mounted files and Airflow options. The values may
- * be secrets.
- */
+/** Works out what a container would see: its variables, its mounted files and Airflow's options. Values may be secrets. */
 import { posix } from 'node:path'
 import { parseAirflowCfg } from '../../airflow/db/airflow-cfg.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -9,7 +6,7 @@ import { KUBERNETES_TOKEN } from '../../hub/index.ts'
 import { variableOfOption } from './chart.ts'
 import type { Container, FileSource, Pod } from './workloads.ts'
 
-/** Reads a Secret or ConfigMap in the pod's namespace. The data is undefined if the object does not exist. */
+/** The data of an object in the pod's namespace. Undefined if there is none. */
 export type ReadData = (
   kind: 'secret' | 'configmap',
   name: string,
@@ -18,19 +15,19 @@ export type ReadData = (
 export type PodFile =
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'token'; readonly audience: string | undefined }
-  /** A volume is mounted at the path but does not contain the file. */
+  /** The volume at that path does not have it. */
   | { readonly kind: 'missing' }
-  /** No volume is mounted at the path, so the file can only come from the image. */
+  /** No volume is at that path, so only the image can have it. */
   | { readonly kind: 'unmounted' }
-  /** The file is on a volume whose contents cannot be read through the Kubernetes API. */
+  /** It is on a volume whose content the API server does not know. */
   | { readonly kind: 'unknown' }
 
-/** The suffixes of an Airflow option: it can be set directly, by a command, or from the secrets backend. */
+/** Airflow takes an option as a value, from a command, or from the secrets backend. */
 const FORMS = ['', '_cmd', '_secret'] as const
 
 export interface GivenOption {
   readonly form: (typeof FORMS)[number]
-  /** Where the option is set: the name of an environment variable, or `airflow.cfg`. */
+  /** A variable's name, or `airflow.cfg`. */
   readonly from: string
   readonly read: () => Promise<string | undefined>
 }
@@ -38,21 +35,18 @@ export interface GivenOption {
 export interface ContainerView {
   readonly pod: Pod
   readonly container: Container
-  /** Returns the view of another container in the same pod. */
+  /** What another container of the pod sees. */
   of(other: Container): ContainerView
   file(path: string): Promise<PodFile>
   variableNames(): Promise<string[]>
-  /** Returns the setting that takes precedence for the option `section.key`. */
+  /** The setting that wins for `section.key`. */
   option(name: string): Promise<GivenOption | undefined>
 }
 
 export function viewOf(pod: Pod, container: Container, readData: ReadData): ContainerView {
   const data = async (...object: Parameters<ReadData>) => (await readData(...object)).reveal() ?? {}
 
-  /**
-   * Returns a function that reads the variable's value, so that a `secretKeyRef` is resolved only if the value is
-   * needed.
-   */
+  /** A Secret that only one variable refers to is read only if its value is needed. */
   const variable = async (name: string): Promise<GivenOption['read'] | undefined> => {
     const own = container.env.findLast((one) => one.name === name)
     const { secretKeyRef, configMapKeyRef } = own?.valueFrom ?? {}

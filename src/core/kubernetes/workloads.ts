@@ -1,4 +1,4 @@
-/** Reads the workloads in a namespace, and the values that their containers get from Secrets. */
+/** Reads what a namespace runs, and the values that its containers get from Secrets. */
 import { parseDocument } from 'yaml'
 import { z } from 'zod'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -72,7 +72,7 @@ const WORKLOAD = z.object({
 })
 const DATA = z.object({ data: TEXTS.default({}) })
 
-/** A Deployment or StatefulSet. Its environment variables may contain secrets. */
+/** A Deployment or StatefulSet. Its variables may hold secrets. */
 export interface Workload {
   readonly kind: string
   readonly metadata: { readonly name: string; readonly labels: Texts }
@@ -125,23 +125,20 @@ export type FileSource = Optional<{
   }>
 }>
 
-/**
- * Parses a pod template file, ignoring the keys without a value that Helm leaves in it. Returns undefined if the file
- * is not a valid pod.
- */
+/** A pod template file, in which Helm leaves keys without a value. Undefined if it is no pod. */
 export function parsePodTemplate(yaml: string): Pod | undefined {
   const document = parseDocument(yaml, { version: '1.1', uniqueKeys: false })
   if (document.errors.length > 0) return undefined
   return POD.safeParse(document.toJS({ reviver: (_, value) => value ?? undefined })).data
 }
 
-/** Lists the Deployments and StatefulSets in a namespace. @throws {CommandError} */
+/** @throws {CommandError} */
 export async function readWorkloads(kubectl: Kubectl, namespace: string): Promise<Sensitive<Workload[]>> {
   const text = await kubectl.run(['get', 'deployments,statefulsets', `--namespace=${namespace}`, '--output=json'])
   return text.map((json) => parsed(z.object({ items: z.array(WORKLOAD) }), json).items)
 }
 
-/** Reads one key of a Secret. The value is undefined if the Secret or the key does not exist. @throws {CommandError} */
+/** Undefined if there is no such Secret or key. @throws {CommandError} */
 export async function readSecretKey(
   kubectl: Kubectl,
   namespace: string,
@@ -150,15 +147,12 @@ export async function readSecretKey(
   return (await readData(kubectl, namespace, 'secret', name)).map((data) => data[key])
 }
 
-/**
- * Returns the decoded data of a Secret or ConfigMap, or an empty object if it does not exist.
- * @throws {CommandError}
- */
+/** The decoded data of a Secret or ConfigMap. Empty if there is none. @throws {CommandError} */
 export async function readData(...object: Parameters<typeof findData>): Promise<Sensitive<Texts>> {
   return (await findData(...object)).map((data) => data ?? {})
 }
 
-/** Returns the decoded data of a Secret or ConfigMap, or undefined if it does not exist. @throws {CommandError} */
+/** Undefined if there is no such object. @throws {CommandError} */
 export async function findData(
   kubectl: Kubectl,
   namespace: string,

@@ -1,4 +1,4 @@
-/** Lists the people, administrators and groups that currently have access to a hub in Vault. */
+/** Lists the people, administrators and groups that have been given access to a hub, as Vault has them now. */
 import { unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -18,22 +18,20 @@ import type { PeopleVault } from './context.ts'
 export interface Holder {
   readonly kind: 'person' | 'administrator' | 'group'
   readonly name: string
-  /** The auth method's path under `auth/`. */
+  /** The auth method, below `auth/`. */
   readonly mount: string
   readonly grants: readonly Grant[]
-  /** Policies that were granted outside Plenum, and policies of projects that no longer exist in the hub. */
+  /** Policies that somebody else gave, and those of projects that the hub no longer has. */
   readonly otherPolicies: readonly string[]
 }
 
 export interface People {
   readonly holders: readonly Holder[]
-  /**
-   * The auth methods whose groups or administrators this token may not see. `*` if it may not list auth methods at all.
-   */
+  /** The auth methods whose groups or administrators this token may not see. `*` if it cannot list them. */
   readonly hidden: readonly string[]
 }
 
-/** Reads who has access to the hub. @throws {CommandError | VaultError} */
+/** @throws {CommandError | VaultError} */
 export async function readPeople(at: PeopleVault, isConfined: boolean): Promise<People> {
   const read = () => readAuthMounts(at.client, at.signal)
   const methods = await (isConfined ? unlessDenied(read) : read())

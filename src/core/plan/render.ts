@@ -1,8 +1,8 @@
 /**
- * Renders a plan as text: one line for each change, followed by a summary line.
+ * The plan as people read it: a line for each change, then one line that sums up.
  *
- * Invariant: no value is shown, because a plan contains none, and names from Vault cannot inject terminal control
- * sequences. Long output is truncated per group, so that a thousand new entries never hide a deletion.
+ * Invariant: no value is shown, because a plan holds none; and text that came from Vault (names, fields) cannot steer
+ * the terminal. What is long is cut group by group, so that a thousand new entries never push a deletion out of sight.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { isEmptyPlan } from './make.ts'
@@ -22,7 +22,7 @@ import {
 import { table } from '../../base/text/table.ts'
 import { plural } from '../../base/text/plural.ts'
 
-/** Functions that colour text. If colour is disabled, they return the text unchanged. */
+/** Colours, or functions that return their text as it is. */
 export interface Paint {
   readonly good: (text: string) => string
   readonly bad: (text: string) => string
@@ -33,25 +33,25 @@ export interface Paint {
 
 export interface RenderPlanOptions {
   readonly paint: Paint
-  /** Whether to show every line instead of truncating long groups. */
+  /** Whether to show every line, however many a group has. */
   readonly all: boolean
-  /** The current time in Unix milliseconds, for relative times such as `2 days ago`. */
+  /** Unix milliseconds, for `2 days ago`. */
   readonly now: number
 }
 
-/** The maximum number of rows shown per group. */
+/** The most lines of one group. */
 const MAX_LINES = 40
 const WIDEST_ID = 48
 const KIND_WIDTH = '  + connection'.length
 
-/** Renders the plan, without a trailing newline. */
+/** Without a line break at the end. */
 export function renderPlan(plan: Plan, options: RenderPlanOptions): string {
   const { paint, all, now } = options
   const last = isEmptyPlan(plan) ? nothingToDo(plan, paint) : paint.bold(summaryText(plan))
   return renderRows(groupsOf(plan, now, all), last, options)
 }
 
-/** Renders the rows as an aligned table, followed by the line `last`. */
+/** Aligned rows, and the `last` line below them. */
 export function renderRows(
   rowGroups: readonly (readonly Row[])[],
   last: string,
@@ -87,10 +87,7 @@ function groupsOf(plan: Plan, now: number, all: boolean): Row[][] {
   ]
 }
 
-/**
- * Returns the table cells of a row and its hint. If consecutive rows share a hint, `hasHint` is true only for the last
- * of them.
- */
+/** One row, and its hint below it. A hint that helps several rows in a row is given once, below the last. */
 function cellsOf(row: Row, paint: Paint, hasHint: boolean): string[][] {
   const { sign, tone, kind, id, text, note, hint } = row
   const rest = [text, note === '' ? '' : paint.dim(note)].filter((part) => part !== '').join('   ')
@@ -99,10 +96,10 @@ function cellsOf(row: Row, paint: Paint, hasHint: boolean): string[][] {
 }
 
 function nothingToDo(plan: Plan, paint: Paint): string {
-  return `${paint.good('no changes:')} Vault matches plenum.yaml (${plural(plan.unchanged, 'resource')})`
+  return `${paint.good('no changes:')} Vault is what plenum.yaml says (${plural(plan.unchanged, 'object')})`
 }
 
-/** Returns a summary such as `1 to add, 1 to change, 1 to delete, 1 drifted, 24 unchanged`. Zero counts are omitted. */
+/** `1 to add, 1 to change, 1 to delete, 1 drifted, 24 unchanged`; what there is none of is left out. */
 function summaryText(plan: Plan): string {
   const summary = summaryOf(plan)
   const parts: readonly (readonly [number, string])[] = [

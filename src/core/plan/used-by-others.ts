@@ -1,4 +1,4 @@
-/** Finds the entries that other projects copy values from, so that a single-project plan does not delete them. */
+/** Finds out which entries of a hub other projects copy values from, so that a plan of one project deletes none of them. */
 import type { Hub } from '../../hub/index.ts'
 import { addressOf } from './address.ts'
 import type { PlanOptions } from './plan.ts'

@@ -1,4 +1,4 @@
-/** Collects the details that explain why a role's login was rejected, as far as the operator's permissions allow. */
+/** Reads what explains a role's refused login, as far as the operator's login may. */
 import { CommandError } from '../../base/findings/failure.ts'
 import { AUTH_MOUNT, type HubRole } from '../../hub/index.ts'
 import { lookupSecretId, readRole, readRoleId, type VaultClient, VaultError } from '../../vault/index.ts'
@@ -13,17 +13,12 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 interface Asking {
   readonly hub: OpenHub
   readonly endpoint: Endpoint
-  /**
-   * Returns a client that is logged in as the operator. Throws a CommandError if this machine has no operator login.
-   */
+  /** Throws a CommandError if this machine has no such login. */
   readonly operator: () => VaultClient
   readonly signal: AbortSignal
 }
 
-/**
- * Reads the state of a role whose login failed. `refused` is the credentials that were sent, if they are stored on this
- * machine.
- */
+/** `refused` are the credentials that were sent, if they are stored on this machine. */
 export async function readLoginFacts(
   { name }: HubRole,
   refused: Credentials | undefined,
@@ -51,7 +46,7 @@ async function readRoleFacts(
   }
 }
 
-/** Returns the fallback value if the read fails. The rejected login is still reported, just with less detail. */
+/** The refused login is reported in any case, only with less detail. */
 async function ifPossible<T>(read: () => Promise<T>, unknown: T): Promise<T> {
   try {
     return await read()

@@ -1,9 +1,8 @@
 /**
- * Lets a long-running process use the store of a stopped embedded server, by starting a server only while it is needed.
+ * Serves the store of a stopped embedded server to a long-running process, and only while that process uses it.
  *
- * Invariant: other commands behave as if no server were running. The server is unlisted, so `down` does not signal this
- * process and Airflow never gets its address. It stops as soon as it is idle and another command is waiting for the
- * store.
+ * Invariant: other commands work as if nothing ran. The server is unlisted, so `down` does not signal this process and no
+ * Airflow gets its address. It stops as soon as it is idle and another command waits for its turn.
  */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
@@ -15,16 +14,16 @@ import { findRunning } from './running.ts'
 import { requireStoreConsent } from './store-location.ts'
 import { inTurn, isTurnWanted } from './turn.ts'
 
-/** How long an idle server keeps running. Long enough for all requests of one screen to share one server start. */
+/** Long enough for the requests of one screen to share a start. */
 const IDLE_MS = 3000
 const POLL_MS = 25
-/** How often to check, while waiting for the store, whether the other command has started a server. */
+/** While it waits for the turn, it checks this often whether the other command has started a server. */
 const RECHECK_MS = 250
-/** How long to wait for a server that is shutting down to release the store. */
+/** How long a server that is shutting down may keep the store. */
 const PATIENCE_MS = 15_000
 
 interface Loan {
-  /** Resolves to undefined if another process has started the server in the meantime. */
+  /** Undefined if another process has started the server meanwhile. */
   readonly server: Promise<Unlisted | undefined>
   readonly ended: Promise<void>
   users: number
@@ -43,10 +42,7 @@ export class BorrowedStore {
     this.#observer = observer
   }
 
-  /**
-   * Runs `work` with the borrowed server, or with undefined if another process has started the server.
-   * @throws {CommandError | StoreError | KeyFileError}
-   */
+  /** `work` gets undefined if another process has started the server. @throws {CommandError | StoreError | KeyFileError} */
   async use<T>(work: (server: Unlisted | undefined) => Promise<T>): Promise<T> {
     while (this.#loan?.isEnding === true) await this.#loan.ended
     this.#closing.signal.throwIfAborted()
@@ -70,11 +66,11 @@ export class BorrowedStore {
     const started = new Promise<Unlisted>((resolve) => (announce = resolve))
     const served = this.#whileStopped(async (server) => {
       announce(server)
-      // Check and set `isEnding` in one synchronous step, so that no caller can start using the server in between.
+      // Decided and marked in one step, so that no user joins in between.
       await waitUntil({ waitMs: Infinity, intervalMs: POLL_MS }, () => (loan.isEnding = this.#shouldEnd(loan)))
     }).finally(() => (this.#loan = undefined))
     const server = Promise.race([started, served.then(() => undefined)])
-    // Callers see a startup failure through `server`. A shutdown failure has no caller left, so it becomes a warning.
+    // A failure to start reaches the users through `server`. A failure to stop has no user left.
     const ended = served.catch((error: unknown) => {
       if (loan.isEnding)
         warn(this.#observer, `the store was not closed cleanly: ${describeFailure(error).problems[0]?.message}`)
@@ -87,7 +83,7 @@ export class BorrowedStore {
     return this.#closing.signal.aborted || (users === 0 && (Date.now() - usedAt > IDLE_MS || isTurnWanted(this.#hub)))
   }
 
-  /** Starts an unlisted server and passes it to `serve`. Does nothing if a server is already running. */
+  /** Does not call `serve` if a server runs. */
   async #whileStopped(serve: (server: Unlisted) => Promise<void>): Promise<void> {
     const hub = this.#hub
     requireStoreConsent(hub)

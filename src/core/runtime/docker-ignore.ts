@@ -1,19 +1,16 @@
-/** Works out how to exclude `.plenum`, which contains the store and all credentials, from container images. Pure. */
+/** Decides how to keep `.plenum`, which has the store and all credentials, out of images. Pure. */
 import { posix } from 'node:path'
 import { appendLine } from '../../base/text/edit.ts'
 
-/**
- * Returns the ignore files that must list `.plenum`, given the paths in a folder. Set `isContext` if the folder is
- * known to be a build context.
- */
+/** The ignore files that must name `.plenum`, in a folder with these files. `isContext`: a build is known to use it. */
 export function ignoreFilesOf(paths: readonly string[], isContext = false): string[] {
   const dockerfiles = paths.filter((path) => /dockerfile|containerfile/i.test(posix.basename(path)))
   if (dockerfiles.length === 0 && !isContext && !paths.includes('.dockerignore')) return []
-  // A `Dockerfile.dockerignore` overrides `.dockerignore`, so it needs the line too.
+  // `Dockerfile.dockerignore` replaces `.dockerignore`.
   return ['.dockerignore', ...dockerfiles.filter((path) => path.endsWith('.dockerignore'))]
 }
 
-/** Returns the text of an ignore file with `.plenum` appended, unless it is already listed. */
+/** The text of an ignore file, with `.plenum` appended unless it is listed. */
 export function withRunFolderIgnored(text: string): string {
   return /^(?:\*\*\/|\/)?\.plenum\/?\s*$/m.test(text) ? text : appendLine(text, '.plenum')
 }

@@ -1,7 +1,4 @@
-/**
- * Identifies who is logged in. All details except the login source come from Vault, so an expired or revoked login is
- * an error.
- */
+/** Tells who a login is. Everything but its source comes from Vault, so an expired or revoked login is an error. */
 import { visible } from '../../base/sensitive/index.ts'
 import { ADMINISTRATORS, type Grant, grantPolicy, grantsOf, type Hub, namePrefix } from '../../hub/index.ts'
 import { lookupSelf, type TokenInfo, type VaultClient } from '../../vault/index.ts'
@@ -13,10 +10,10 @@ export interface Identity {
   readonly kind: 'person' | 'role' | 'token'
   /** A username, a role without the hub's prefix, or a token's display name. */
   readonly name: string
-  /** The auth method that was used to log in. */
+  /** How Vault authenticated it. */
   readonly method: 'password' | 'oidc' | 'approle' | 'jwt' | 'token'
   readonly source: LoginSource
-  /** The roles granted through `plenum people`. */
+  /** The roles that `plenum people` gave it. */
   readonly grants: readonly Grant[]
   /** Access to the whole hub that does not come from `plenum people`. */
   readonly privilege: 'root' | 'administrator' | 'operator' | undefined
@@ -26,10 +23,7 @@ export interface Identity {
   readonly renewable: boolean
 }
 
-/**
- * Looks up the current login. `client` must come from `connect(hub, { as: 'operator', endpoint })`.
- * @throws {CommandError | VaultError}
- */
+/** `client` is that of `connect(hub, { as: 'operator', endpoint })`. @throws {CommandError | VaultError} */
 export async function identify(
   hub: OpenHub,
   endpoint: Endpoint,
@@ -63,9 +57,9 @@ export function holderOf(
 ): Pick<Identity, 'kind' | 'name' | 'method'> {
   const { username, role_name: appRole, role } = metadata
   const oidcMount = /^auth\/(.+)\/oidc\/callback$/.exec(path)?.[1]
-  // Vault prefixes the user's claim with the mount name, so strip it.
+  // Vault puts the mount before the user's claim.
   if (oidcMount !== undefined) return { kind: 'person', name: displayName.slice(oidcMount.length + 1), method: 'oidc' }
-  // Do not trust the metadata of a token that was created directly, because its creator can set any values.
+  // Whoever creates a token chooses its metadata.
   if (!path.startsWith('auth/token/')) {
     if (username !== undefined) return { kind: 'person', name: username.toLowerCase(), method: 'password' }
     const name = (appRole ?? role)?.replace(namePrefix(hub), '')
@@ -82,12 +76,12 @@ export const SOURCES: Readonly<Record<LoginSource, string>> = {
   'token-file': '~/.vault-token',
 }
 
-/** Describes who is logged in, for example `ada`, `the operator role` or `the token "root"`. */
+/** `ada`, `the operator role`, `the token "root"` */
 export function describeHolder({ kind, name }: Identity): string {
   return visible({ person: name, role: `the ${name} role`, token: `the token ${JSON.stringify(name)}` }[kind])
 }
 
-/** Describes a login and its source, for example `ada (from plenum login)`. */
+/** `ada (from plenum login)` */
 export function describeIdentity(identity: Identity): string {
   return `${describeHolder(identity)} (from ${SOURCES[identity.source]})`
 }

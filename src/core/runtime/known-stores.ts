@@ -1,7 +1,6 @@
 /**
- * Records a hub's embedded stores in the user's configuration folder, so that Plenum can detect a missing store. There
- * is one record per hub folder and one per named store, which several folders may share. The records contain no
- * secrets.
+ * Records in the user's configuration folder which embedded stores a hub has, so that a missing one is noticed. There
+ * is a record for each hub folder, and one for each named store, which several folders may share. It holds no secret.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
@@ -14,9 +13,9 @@ import type { ConfigFolder } from './config-folder.ts'
 import { realPath } from './consent-records.ts'
 
 export interface KnownStores {
-  /** The name of the hub, so that a different hub in the same folder is not reported as having lost its store. */
+  /** The name of the hub. Another hub in the same folder has lost nothing. */
   readonly hub: string
-  /** The folder that contains the hub's stores. */
+  /** The folder of its stores. */
   readonly folder: string
   /** The ID of each environment's store. */
   readonly stores: Readonly<Record<string, string>>
@@ -32,17 +31,14 @@ const STORED = z.object({
   stores: z.record(z.string(), z.string()),
 })
 
-/**
- * Reads a record. Returns undefined if it is missing, damaged or has another format version. The next server start
- * replaces such a record.
- */
+/** A record that is damaged or has another version counts as none. The next start replaces it. */
 export function readKnownStores(config: ConfigFolder, key: RecordKey): KnownStores | undefined {
   const file = fileOf(config, key)
   if (!existsSync(file)) return undefined
   return STORED.safeParse(parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString())).data
 }
 
-/** Writes the record, or deletes it if `known` is undefined. @throws {CommandError} */
+/** Undefined removes the record. @throws {CommandError} */
 export function writeKnownStores(config: ConfigFolder, key: RecordKey, known: KnownStores | undefined): void {
   if (known === undefined) return rmSync(fileOf(config, key), { force: true })
   const { hub, folder, stores } = known

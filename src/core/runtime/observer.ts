@@ -1,9 +1,8 @@
 /**
- * The interface through which an operation reports progress and prompts for secret values. The command line shows the
- * events in the terminal. Other programs pass their own `Observer`, or `silent`.
+ * How an operation reports what it does, and asks a person for secret values. The command line shows the events on a
+ * terminal; another program that calls operations passes an `Observer` of its own, or `silent`.
  *
- * Invariant: events and prompts never contain a secret value. An answer may contain one, and is then wrapped in
- * `Sensitive`.
+ * Invariant: no event and no question holds a secret value. An answer may hold one, and is `Sensitive` then.
  */
 import type { FilePlace } from '../../base/findings/index.ts'
 import type { Plan } from '../plan/index.ts'
@@ -13,42 +12,42 @@ import type { ApplyResult } from '../apply/result.ts'
 
 export type OperationEvent =
   | {
-      /** A problem that the user should know about but that does not stop the operation. */
+      /** Something that people should know, but that does not stop the operation. */
       readonly kind: 'warning'
       readonly text: string
       readonly hint: string | undefined
       /** The code in docs/errors.md, if there is one. */
       readonly code: string | undefined
-      /** The file position that the warning refers to, if any. The text also includes it. */
+      /** The place in a file, if the warning is about one. The text names it too. */
       readonly at?: FilePlace | undefined
-      /** Shows the warning even with `-q`. Set when data was lost. Default false. */
+      /** Data was lost, so it is shown with `-q` too. Default false. */
       readonly isUrgent?: boolean | undefined
     }
-  /** Progress of a long-running step, such as `read Vault`, `apply` or `verify`. */
+  /** `step` names a part of the work that takes long: `read Vault`, `apply`, `verify`. */
   | { readonly kind: 'progress'; readonly step: string; readonly done: number; readonly total: number }
   | { readonly kind: 'step-ended'; readonly step: string }
-  /** The plan is ready. Sent before the user is asked to confirm it. */
+  /** What is about to be changed, before anybody is asked. */
   | { readonly kind: 'planned'; readonly plan: Plan }
   | { readonly kind: 'applied'; readonly applied: ApplyResult }
-  /** New entries were written to plenum.yaml, or to the file specified with `--out`. */
+  /** New entries were written to plenum.yaml, or to the file that `--out` names. */
   | { readonly kind: 'declared'; readonly file: string; readonly isNew: boolean }
-  /** An event from the embedded server, if it runs in this process during the operation. */
+  /** An event of the embedded server that runs in this process during the operation. */
   | { readonly kind: 'server'; readonly event: ServerEvent }
 
 export interface Observer {
   tell(event: OperationEvent): void
-  /** Prompts the user. Undefined if the operation is not interactive. */
+  /** Undefined if nobody can be asked. */
   readonly person?: Person | undefined
 }
 
-/** Options common to all operations: the observer to report to, and a signal for cancellation. */
+/** What every operation takes: where it reports, and the signal that ends it early. */
 export interface OperationOptions {
   readonly observer: Observer
   readonly signal: AbortSignal
 }
 
 export interface Person {
-  /** Prompts for a value that plenum.yaml declares with `prompt`. */
+  /** Asks for a value that plenum.yaml declares with `prompt`. */
   readonly askSecret: (question: string) => Promise<Sensitive<string>>
 }
 
@@ -58,7 +57,7 @@ export function warn(observer: Observer, text: string, hint?: string, code?: str
   observer.tell({ kind: 'warning', text, hint, code })
 }
 
-/** Runs a long-running step and reports its progress. Sends `step-ended` even if the step fails. */
+/** Runs a part of the work that takes long. The step is reported as ended also if it fails. */
 export async function withStep<T>(
   observer: Observer,
   step: string,

@@ -1,10 +1,9 @@
 /**
- * Decides whether an environment's embedded server must keep running. `status`, `verify` and `why` share this rule.
+ * Decides whether an environment's embedded server has to keep running. `status`, `verify` and `why` share this rule.
  *
- * The `started-by` file next to the store records which command provides Airflow's server: `run` or `up`. If the file
- * is missing, the answer is derived from plenum.yaml.
+ * The file `started-by` beside the store says how Airflow gets its server: `run` or `up`. Without it, plenum.yaml decides.
  *
- * Invariant: `run` is never recorded if an earlier command may have given the server's address to Airflow.
+ * Invariant: `run` is never recorded for a server whose address Airflow may have from an earlier command.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,17 +13,14 @@ import type { OpenHub } from './open-hub.ts'
 
 type Starter = 'run' | 'up'
 
-/**
- * Returns true if the server is started on demand, so that a stopped server is normal. Otherwise `plenum up` should
- * keep it running.
- */
+/** Whether a stopped server is normal. Otherwise `plenum up` is meant to keep it running. */
 export function isOnDemand(open: OpenHub): boolean {
   const starter = starterOf(open)
   if (starter !== undefined) return starter === 'run'
   return open.hub.store !== undefined || open.environment !== open.stores.first
 }
 
-/** Returns true if no command has written this server's address to Airflow's settings yet. */
+/** Whether no command has written this server's address to Airflow's settings yet. */
 export function isUnannounced({ run }: OpenHub): boolean {
   return !existsSync(run.portFile)
 }
@@ -34,7 +30,7 @@ export function recordStarter(open: OpenHub, starter: Starter): void {
   writePrivateFile(fileOf(open), `${starter}\n`)
 }
 
-/** Deletes the `started-by` file, but only if it records the given starter. */
+/** Leaves a record of the other starter as it is. */
 export function forgetStarter(open: OpenHub, starter: Starter): void {
   if (starterOf(open) === starter) rmSync(fileOf(open), { force: true })
 }

@@ -1,9 +1,9 @@
 /**
- * Verifies an import: reads each imported entry back as its client would, and compares it with the source field by
- * field. Connections and variables are read with Airflow's role and parsed as the declared provider would. Service
- * secrets are read with their project's role.
+ * Proves an import: reads each imported object back in the way that its reader does, and compares it field by field
+ * with what the source had. Connections and variables are read with Airflow's role and interpreted as the declared
+ * provider does; secrets are read with the role of their project.
  *
- * Invariant: findings never contain a value, because fields are compared by keyed digest. Nothing is written.
+ * Invariant: no finding holds a value; fields are compared by keyed digest. Nothing is written.
  */
 import { type AirflowReading, type JsonObject, providerOf } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -15,53 +15,52 @@ import type { LookupOutcome } from './findings.ts'
 import { makeLookup, readAs } from './lookup.ts'
 import type { VerifyOptions } from './verify.ts'
 
-/** An entry from the import source, in the form in which it should be stored in Vault. */
+/** What the source had, in the form in which it would lie in Vault. */
 export interface ExpectedObject {
   readonly kind: 'connection' | 'variable' | 'secret'
-  /** The conn_id, the variable key, or `<project>/<name>` for a service secret. */
+  /** conn_id, variable key, or `<project>/<name>`. */
   readonly id: string
   readonly project: string
-  /** The path relative to the mount. */
+  /** Below the mount. */
   readonly path: string
   readonly data: Sensitive<JsonObject>
 }
 
 export type ArrivalOutcome =
   /**
-   * The values match. `translatesType` is set if the declared provider changes the connection's type, regardless of
-   * what is stored.
+   * `translatesType`: the declared provider gives the connection another type than the source has, whatever is stored.
    */
   | { readonly kind: 'equal'; readonly translatesType?: true }
-  /** The client gets different data. `fields` lists the fields that differ, are missing, or are not in the source. */
+  /**
+   * The reader gets something else. `fields` names those with another value, without one, or with one that the source
+   * does not have.
+   */
   | { readonly kind: 'different'; readonly fields: readonly string[] }
-  /** Airflow cannot read the entry in the source either. */
+  /** Airflow could not read it in the source either. */
   | { readonly kind: 'unreadable'; readonly reason: string }
   | Exclude<LookupOutcome, { kind: 'resolved' | 'untried' }>
 
 export interface ArrivalFinding extends Omit<ExpectedObject, 'data'> {
   readonly outcome: ArrivalOutcome
-  /**
-   * The role that should have read the entry. Set if it cannot log in from this machine, so that the user's own login
-   * was used instead.
-   */
+  /** Set if this role, its reader, cannot log in here, and the entry was read with the user's own login instead. */
   readonly untriedRole?: string
 }
 
 export interface ArrivalOptions
   extends Pick<VerifyOptions, 'hub' | 'access' | 'concurrency' | 'onProgress' | 'signal'> {
-  /** Creates a client that logs in as the role. Called once per role. `proveArrival` closes the client. */
+  /** Makes a client that logs in as this role. Called once for each role; the client is closed here. */
   readonly clientFor: (role: HubRole) => VaultClient
-  /** Returns whether `clientFor` uses the user's own login for this role. Default: never. */
+  /** Whether `clientFor` gives the user's own login for this role. Default: never. */
   readonly isUntried?: ((role: HubRole) => boolean) | undefined
   readonly objects: readonly ExpectedObject[]
   readonly key: FingerprintKey
 }
 
-/** Verifies the imported entries and returns one finding per entry, in the order of `objects`. */
+/** Gives one finding for each object, in the order of `objects`. */
 export async function proveArrival(options: ArrivalOptions): Promise<ArrivalFinding[]> {
   const { hub, access, clientFor, isUntried, objects, concurrency, onProgress } = options
   const clients = new Map<HubRole, VaultClient>()
-  /** Returns the role's client, creating it on first use. */
+  /** Makes one client for each role, when its first object comes. */
   const clientOf = (role: HubRole): VaultClient => {
     const client = clients.get(role) ?? clientFor(role)
     clients.set(role, client)
@@ -69,7 +68,7 @@ export async function proveArrival(options: ArrivalOptions): Promise<ArrivalFind
   }
   let done = 0
   try {
-    // Read in reverse order, because the most recently written entries are still in the server's memory.
+    // In reverse order, because a server still has in memory what was written last.
     const backwards = await mapBounded(objects.toReversed(), concurrency, async ({ data, ...object }) => {
       const { kind, project } = object
       const role = roleOf(access, kind === 'secret' ? { kind: 'project', project } : readerOfProject(hub, project))
@@ -109,13 +108,13 @@ async function proveOne(object: ExpectedObject, client: VaultClient, options: Ar
       ? { ...compared, translatesType: true }
       : compared
   }
-  if (outcome.kind === 'untried') throw new Error(`${path}: unexpected outcome "untried" for a completed lookup`)
+  if (outcome.kind === 'untried') throw new Error(`${path}: a look-up that was made cannot be untried`)
   return outcome
 }
 
 /**
- * Returns whether the provider changes the connection's type. Providers up to 4.7.1 use the type as stored in Vault.
- * Later versions normalise it as they do for `AIRFLOW_CONN_…`.
+ * Whether the provider changes the type of the connection. Providers up to 4.7.1 pass it on as it is in Vault; later
+ * ones normalise it as in `AIRFLOW_CONN_…`.
  */
 export function isTypeTranslated(data: Sensitive<JsonObject>, read: AirflowReading): boolean {
   return read.kind === 'connection' && (read.connection.connType ?? '') !== (data.reveal()['conn_type'] ?? '')
@@ -132,7 +131,7 @@ async function proveSecret(
     const read = await readSecret(client, hub.vault.mount, path, { exactNumbers: true, signal })
     if (read.kind !== 'found') return { kind: 'missing', deleted: read.kind === 'deleted' }
     const expected = digests(data)
-    // Compare only the fields from this source, because a secret may also have fields from other sources.
+    // A secret may have fields from other sources. Only those of this source are compared.
     const found = Object.entries(digests(read.data)).filter(([name]) => name in expected)
     return compareDigests(expected, Object.fromEntries(found))
   } catch (error) {

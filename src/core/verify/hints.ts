@@ -1,17 +1,17 @@
-/** Hints for an entry that its client cannot read from Vault. */
+/** Hints about an entry in Vault that its reader does not get. */
 import { EXTERNAL_HINT } from '../../hub/index.ts'
 
-/** Returns the hint for a 404. `plenum apply` itself reports broken references and unanswered prompts. */
+/** For a 404. When a reference leads nowhere or a question was not answered, `plenum apply` says so itself. */
 export function missingHint(external: boolean): string {
   return external
     ? EXTERNAL_HINT
-    : 'the entry is declared but missing from Vault: run `plenum apply` to write it, or to see why it cannot be written'
+    : 'it is declared and not in Vault: `plenum apply` writes it, or says what is in the way'
 }
 
 /**
- * Returns the hint for a 403, which means that the policy lost a rule or the role lost its policy. Anything without
- * Plenum's marks is only overwritten with `--overwrite`.
+ * For a 403: the policy lost a rule, or the role lost its policy. What has no mark of Plenum is overwritten only with
+ * `--overwrite`.
  */
 export function deniedHint(role: string): string {
-  return `policy or role ${role} does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum); a revocation stays in effect until it is lifted`
+  return `policy or role ${role} is not as declared: \`plenum apply\` corrects it, with --overwrite also what somebody else changed; a revocation stays until it is lifted`
 }

@@ -1,11 +1,11 @@
 /**
- * Verifies that a hub's secrets can be read by the clients that need them, and by no one else. It sends the same
- * requests that Airflow and the projects' services will send, with their own credentials.
+ * Verifies a hub: its secrets reach those who need them, and nobody else. This is proved by the same requests that
+ * Airflow and the projects' services will make, with their own credentials.
  *
- * Invariant: the requests never use Plenum's own permissions and write nothing. Apart from logins, there is one request
- * per lookup, as in VaultBackend.
+ * Invariant: the requests use no rights of Plenum's own and write nothing. Apart from logins there is one request for
+ * each look-up, as VaultBackend makes it.
  *
- * Values are not compared with plenum.yaml (`plan` does that), so none of the file's references need to be resolved.
+ * Values are not compared with plenum.yaml, which `plan` does. So none of the references in that file is needed.
  */
 import { providerOf } from '../../airflow/index.ts'
 import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
@@ -33,25 +33,22 @@ import { distinctFindings, isOk, valueFindings } from './values.ts'
 export interface VerifyOptions {
   readonly hub: Hub
   readonly access: HubAccess
-  /** Limits verification to this project's lookups, its services' role and Airflow's role. Default: all projects. */
+  /** Only this project's look-ups are made, and only its services' role is checked beside Airflow's. Default: all. */
   readonly project?: string | undefined
   /**
-   * Creates a client that logs in as the role, or explains why the role can log in only from another machine. Called
-   * once per role. `verifyHub` closes the client.
+   * Makes a client that logs in as this role, or says why only another machine can. Called once for each role; the
+   * client is closed here.
    */
   readonly clientFor: (role: HubRole) => VaultClient | Elsewhere
-  /** Reads the details that explain a rejected login, if permissions allow. Default: no details are read. */
+  /** Reads what explains a refused login, where that may be read. Default: nothing is read. */
   readonly factsOf?: ((role: HubRole) => Promise<LoginFacts>) | undefined
-  /** The hint to show when a role's credentials are rejected. The default suggests `plenum up`. */
+  /** The hint when a role's credentials are refused. Default: `plenum up`. */
   readonly newCredentialsHint?: string | undefined
-  /** Returns the hint to show when a role's platform token is rejected. The default refers to the token file. */
+  /** The hint when a role refuses its platform's token. Default: one about the token file. */
   readonly refusedHintOf?: ((role: HubRole) => string | undefined) | undefined
-  /** The maximum number of concurrent requests. */
+  /** Requests under way at once. */
   readonly concurrency: Bound
-  /**
-   * The key for computing digests of the values that Airflow reads, so that they can be compared. Default: no digests
-   * are computed.
-   */
+  /** The key for digests of what Airflow gets, which can then be compared. Default: no digests are made. */
   readonly key?: FingerprintKey | undefined
   readonly onRead?: OnRead | undefined
   readonly onProgress?: ((done: number, total: number) => void) | undefined
@@ -62,7 +59,7 @@ export interface VerifyOptions {
 export class Elsewhere {
   readonly text: string
   readonly hint: string
-  /** True if the reason is that this machine has no platform token for the role. */
+  /** The reason is that there is no token of the role's platform here. */
   readonly lacksToken: boolean
 
   constructor(text: string, hint: string, lacksToken = false) {
@@ -72,12 +69,12 @@ export class Elsewhere {
   }
 }
 
-/** A role with the result of its first check and, if it could log in, its client and remaining checks. */
+/** A role, what came of its first check, and what is left to do when it could log in. */
 interface Entered {
   readonly role: HubRole
   readonly first: IsolationFinding
   readonly inside: { readonly client: VaultClient; readonly rest: readonly Check[] } | undefined
-  /** Where the role can log in, if not from this machine. */
+  /** Where it can log in, when that is not here. */
   readonly elsewhere?: string
 }
 
@@ -85,7 +82,7 @@ export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
   const { hub, access, project, concurrency, clientFor } = options
   const clients: VaultClient[] = []
   try {
-    // Create all clients first, so that a role without credentials fails before any request is sent.
+    // All clients first: a role without credentials stops everything before a request is made.
     const roles = [...checksOf(hub, access, project)].map(([role, checks]) => {
       const client = clientFor(role)
       if (!(client instanceof Elsewhere)) clients.push(client)
@@ -102,7 +99,7 @@ export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
 
 async function verifyEntered(entered: readonly Entered[], options: VerifyOptions): Promise<VerifyReport> {
   const { hub, project, concurrency, signal } = options
-  // With team roles, a key is always needed to compare copies with their originals by digest.
+  // Copies are compared with their originals by digests.
   const key = options.key ?? (hub.teams === undefined ? undefined : fingerprintKey())
   const readers = entered.filter(({ role }) => isReader(role.purpose))
   const part = project === undefined ? hub : hubOfProject(hub, project)
@@ -121,7 +118,7 @@ async function verifyEntered(entered: readonly Entered[], options: VerifyOptions
   const values: ValueFinding[] = []
   const checkValues = (entry: DeclaredEntry, data: SecretData) => void values.push(...valueFindings(entry, data))
 
-  /** Maps each path whose newest version is deleted but not destroyed to that version number. */
+  /** The newest version at each path where it is deleted, but not destroyed. */
   const deleted = new Map<string, number>()
   const onRead: OnRead = (path, read) => {
     if (read.kind === 'deleted' && !read.destroyed) deleted.set(path, read.version)
@@ -148,7 +145,7 @@ async function verifyEntered(entered: readonly Entered[], options: VerifyOptions
     })
     return count({ ...shown, outcome })
   })
-  // Add restore hints after all lookups, because a role that reads a copy cannot see the original's version.
+  // After all lookups, because the reader of a copy does not see the version of the original.
   const lookups = comparedWithOriginals(made, options).map((one, index) => {
     const hint = one.outcome.kind === 'missing' ? restoreHintOf(declared[index]?.lookup.entry) : undefined
     return hint === undefined ? one : { ...one, restoreHint: hint }
@@ -164,10 +161,7 @@ async function verifyEntered(entered: readonly Entered[], options: VerifyOptions
   return { ...report, ok: isOk(report) }
 }
 
-/**
- * Marks a lookup as failed if its result differs from the original entry, which means that the copy is outdated or
- * another entry shadows it.
- */
+/** A look-up that gives something else than the original has failed: its copy is old, or another entry hides it. */
 function comparedWithOriginals(
   lookups: readonly LookupFinding[],
   { hub, access }: VerifyOptions,
@@ -184,14 +178,16 @@ function comparedWithOriginals(
     const { hiddenBy } = one.outcome
     const advice =
       hiddenBy === undefined
-        ? 'run `plenum apply` to update an outdated copy, or to see what to do about a copy that was changed outside Plenum'
-        : `the role's team has its own entry at ${hiddenBy}. Save that entry under another ID, then delete it in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
-    const text = `role ${one.role} reads a value for ${fields.join(', ')} that differs from the original: ${advice}`
+        ? '`plenum apply` renews an old copy, and says what to do about one that somebody else wrote'
+        : `its team has an entry of its own at ${hiddenBy}. Save that under another id, then delete it in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
+    const text = `role ${one.role} gets another ${fields.join(', ')} than the original has: ${advice}`
     return fields.length === 0 ? one : { ...one, outcome: { kind: 'failed', text } }
   })
 }
 
-/** Runs a role's first check, which also logs it in. If the login fails, the role's other checks are skipped. */
+/**
+ * Makes the first check of a role, which also logs in. If the login fails, the other checks of the role are not made.
+ */
 async function enter(
   role: HubRole,
   client: VaultClient,
@@ -212,7 +208,7 @@ async function enter(
     }
     const why = explainRefusedLogin(error, isRefused ? await factsOf?.(role) : undefined, newCredentialsHint)
     const problem = {
-      text: `cannot log in: ${why === undefined ? error.message : `${why.text} (Vault returned ${error.status ?? ''})`}`,
+      text: `cannot log in: ${why === undefined ? error.message : `${why.text} (Vault says ${error.status ?? ''})`}`,
       hint: why?.hint,
     }
     return { role, first: loginFinding(role, first, problem), inside: undefined }
@@ -221,7 +217,7 @@ async function enter(
 
 function leaveOut(role: HubRole, { text, hint, lacksToken }: Elsewhere, [first]: readonly Check[]): Entered {
   if (first === undefined) throw new Error(`no checks for role ${role.name}`)
-  const problem = { text: `permissions were not tested from this machine: ${text}`, hint }
+  const problem = { text: `its rights were not tried from this machine: ${text}`, hint }
   const finding = { ...loginFinding(role, first, problem), isUntried: true as const, ...(lacksToken && { lacksToken }) }
   return { role, first: finding, inside: undefined, elsewhere: hint }
 }

@@ -1,2 +1,2 @@
-/** The exports of `access` that other features use. */
+/** What other features use of `access`. */
 export { readLastReview } from './last-review.ts'

@@ -1,9 +1,8 @@
 /**
- * `plenum adopt`: plans the changes, asks for confirmation once, imports the values into Vault, and then edits the
- * files.
+ * `plenum adopt`: plans, asks once, brings the values into Vault, and then changes the files.
  *
- * Invariant: no file changes until every entry has been read back the way its client reads it, and the undo record is
- * stored in Vault. Project code never runs without confirmation or in a dry run.
+ * Invariant: no file changes before every entry was read back as its reader reads it, and before Vault has the undo
+ * record. Nothing of the project runs without a yes, and nothing in a dry run.
  */
 import { randomBytes } from 'node:crypto'
 import type { Remark } from './model/draft.ts'
@@ -28,13 +27,13 @@ import { surveyProject } from './survey.ts'
 import { recordLabel } from './undo.ts'
 import { type Verdict, verdictOf } from './verdict.ts'
 
-/** The changes shown to the user before the confirmation prompt. Contains no secret values. */
+/** What people are shown before they are asked. It holds no value. */
 export interface Proposal {
   readonly files: readonly { readonly path: string; readonly diff: string }[]
   readonly remarks: readonly Remark[]
-  /** Items in the sources that Plenum could not read or resolve. */
+  /** What the sources hold, and Plenum could not read or decide. */
   readonly findings: readonly Finding[]
-  /** The addresses of the items that will change in Vault. */
+  /** The addresses of what changes in Vault. */
   readonly vault: readonly string[]
 }
 
@@ -46,25 +45,21 @@ export interface Asking {
 }
 
 export interface AdoptOptions extends PlanOptions, Asking {
-  /** The Python interpreter used to load the DAGs. Must have Airflow installed. */
+  /** A Python that has Airflow, to load the DAGs with. */
   readonly airflow?: string | undefined
 }
 
-/**
- * The result of `plenum adopt`. In a dry run, the verdict is what a real run would report before its verification step.
- */
+/** In a dry run, the verdict is the one that a real run would reach before its proof. */
 export interface Adoption extends Proposal, Verdict {
   readonly status: 'unchanged' | 'planned' | 'declined' | 'done'
-  /**
-   * The number of connections and variables whose lookups were compared, and the Airflow services that look them up.
-   */
+  /** The number of connections and variables whose lookups were compared, and the Airflow services that make them. */
   readonly compared: { readonly lookups: number; readonly services: readonly string[] }
   readonly proof: AdoptionProof | undefined
   /** Commands to run in the project's folder. */
   readonly next: readonly string[]
-  /** Whether the values are in an embedded store in `.plenum`, which `git clean` would delete. */
+  /** The values are in an embedded store in `.plenum`, which `git clean` deletes. */
   readonly isStoreInWorkTree?: boolean
-  /** A script for Vault's administrator. Present if the pods' auth method is not set up. */
+  /** For Vault's administrator, if the auth method of the pods is not set up. */
   readonly setupScript?: string | undefined
 }
 
@@ -74,7 +69,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const deployments = locateAirflow(path, options)
   const elsewhere = whereToRun(path, deployments, options)
   if (elsewhere !== undefined) return { ...NOTHING, left: [elsewhere] }
-  // A dry run never executes the project's commands.
+  // A dry run starts no command of the project.
   const asking = options.dryRun === true ? { ...options, mayRun: no } : options
   const planned = await surveyProject(path, deployments[0], asking)
     .then((survey) => planAdoption(survey, options))
@@ -91,19 +86,17 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const changes = await planVaultChanges(planned, options)
   if (options.overwrite !== true) requireOwnRoles(planned.survey.early, planned.hub, changes)
   const vault = changes.map(({ address }) => address)
-  // Skip findings about Airflow's own settings: `plenum doctor` reports them, and connecting Airflow to Vault may
-  // remove them.
+  // Airflow's own settings are doctor's matter, and the wiring may be about to remove them.
   const findings = opened.selection.findings.filter(({ code }) => code !== 'import-setting-secret')
   const isIdle = edits.length + vault.length === 0
-  // Skip verification for a chart with nothing to change. A colleague's clone has no credentials and needs none,
-  // because `verify --kubectl` checks the release.
+  // A colleague's clone of a chart has no credentials, and needs none: `verify --kubectl` checks the release.
   const proves = options.skip?.includes('proof') !== true && !(isIdle && planned.survey.release !== undefined)
-  // There is no confirmation prompt when nothing changes, so in that case load the DAGs only if --airflow was passed.
+  // Where nothing changes nobody is asked, so the DAGs are loaded only if the call says so.
   const airflow = proves ? (options.airflow ?? (isIdle ? undefined : activeAirflow(project))) : undefined
   if (airflow !== undefined)
-    project.draft.remarks.unshift({ where: 'proof', text: `${airflow} will load the DAGs, which executes their code` })
+    project.draft.remarks.unshift({ where: 'proof', text: `${airflow} will load the DAGs, which runs their files` })
   for (const { file, why, call } of planned.survey.sources.passedOver)
-    project.draft.remarks.push({ where: project.pathOf(file), text: `not read: ${why}; run \`${call}\` to read it` })
+    project.draft.remarks.push({ where: project.pathOf(file), text: `not read: ${why}; \`${call}\` reads it` })
   const proposal = { files: diffsOf(edits), remarks: project.draft.remarks, findings, vault }
   options.show(proposal)
   const services = after.flatMap(({ name, readsHub }) => (readsHub ? name : []))
@@ -114,8 +107,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const before = isIdle ? undefined : await loadBefore(planned, { ...options, airflow })
   if (!isIdle) {
     const isNew = isUnannounced(planned.hub)
-    // Update .dockerignore before .plenum is created, so that a failure cannot leave that folder unignored. The undo
-    // record still includes these edits.
+    // Before .plenum exists, so that no failure leaves it unlisted. The undo record still gets these edits.
     writeFiles(edits.filter(isIgnoreFile))
     await importValues(planned, vault, options)
     recordHowItStarts(planned, isNew, options)
@@ -170,7 +162,7 @@ async function importValues(
 ): Promise<void> {
   const known = new Set(approved)
   const approve = async ({ changes }: Plan): Promise<boolean> => changes.every(({ address }) => known.has(address))
-  // Use any free port, because the project's dev server may occupy the default one.
+  // Any free port, because the project's dev server may have the usual one.
   const outcome = await importEntries(opened, { port: 0, overwrite, signal, approve, observer: silent })
   if (outcome !== undefined && isImported(outcome)) return
   const missing = [
@@ -179,15 +171,12 @@ async function importValues(
   ]
   const why =
     outcome === undefined
-      ? 'Vault changed after the plan was made'
-      : `Vault does not have the project's values for ${missing.join(', ')}`
-  throw new CommandError('adopt-not-in-vault', `no files were changed: ${why}`)
+      ? 'Vault has changed since the plan'
+      : `Vault does not have ${missing.join(', ')} as the project does`
+  throw new CommandError('adopt-not-in-vault', `no file was changed: ${why}`)
 }
 
-/**
- * Records which command starts the embedded server. `isNew` is true if no Airflow had been given the server's address
- * before this run.
- */
+/** `isNew`: before this run, no Airflow was given the address of the embedded server. */
 function recordHowItStarts({ hub, project, connection }: Planned, isNew: boolean, { wired }: AdoptOptions): void {
   if (hub.target.kind !== 'embedded') return
   const isConnected = connection?.environment === hub.environment
@@ -208,8 +197,7 @@ async function changeFiles(
       await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), { endpoint, client, signal })
       prepareFiles(edits.filter((edit) => !isIgnoreFile(edit)))
       connection?.write()
-      // plenum.yaml gets a separate undo record, which is undone last, because the other record cannot be found without
-      // that file.
+      // plenum.yaml has a record of its own, which is undone last: without that file nobody finds the other record.
       const now = Date.now()
       for (const [index, isHub] of [true, false].entries()) {
         const { left } = await executeFinish(
@@ -220,7 +208,7 @@ async function changeFiles(
             source: recordLabel(project.folder),
             contextKey: randomBytes(32),
             ...portsOf(hub, client, undefined, signal),
-            // The edits depend on each other, so Ctrl-C takes effect only after the last file is written.
+            // The files belong together, so Ctrl-C waits for the last one.
             signal: undefined,
           },
         )

@@ -1,2 +1,2 @@
-/** The exports of `adopt` that other features use. */
+/** What other features use of `adopt`. */
 export { fixFindings } from './fix.ts'

@@ -1,6 +1,6 @@
 /**
- * Drafts the removal of imported values from the project's files. It assumes that the import succeeds, because no file
- * is written until the import is verified.
+ * Drafts the removal of what will be in Vault from the project's files. It takes the proof for granted: no file is
+ * written without it.
  */
 import { basename } from 'node:path'
 import { textOf } from './model/compose.ts'
@@ -21,10 +21,7 @@ import type { Project } from './project.ts'
 import { lineEndOf } from '../../base/text/edit.ts'
 import { append } from '../../base/collections/groups.ts'
 
-/**
- * Drafts the removals. Returns the IDs of connections and variables that also remain in a file, and adds remarks that
- * explain why.
- */
+/** Returns the ids of the connections and variables that stay in a file too. Remarks say why. */
 export function removeLeftovers(
   project: Project,
   opened: OpenedImport,
@@ -40,7 +37,7 @@ export function removeLeftovers(
   for (const { id, origins } of kept)
     draft.remarks.push({
       where: origins[0]?.where ?? '',
-      text: `${id} was not removed because other releases use this file`,
+      text: `${id} stays: other releases use this file`,
       isDetail: true,
     })
   const declared = declaredEntries(hub)
@@ -79,14 +76,14 @@ export function removeLeftovers(
   const stay = left.filter(({ reason }) => reason !== 'gone')
   const manual = byHand.filter(({ where: [first = ''] }) => !gone.has(first))
   for (const { where, name, id, text } of stay)
-    draft.remarks.push({ where, text: `${name ?? id} was not removed: ${text}`, isDetail: true })
+    draft.remarks.push({ where, text: `${name ?? id} stays: ${text}`, isDetail: true })
   for (const { where, text } of manual) draft.remarks.push({ where: where[0] ?? '', text })
   const ids = new Set([...stay.map(({ id }) => id), ...manual.flatMap((one) => one.ids)])
   const copies = [...kept, ...entries.filter(({ id }) => ids.has(id) || !isEdited)]
   return copies.flatMap(({ kind, id }) => (kind === 'secret' ? [] : id))
 }
 
-/** Groups a source's entries by file. The returned `isMoved` checks whether an entry will be in Vault. */
+/** By file, what a source has. `isMoved` tells whether Vault will have it. */
 function byFile(
   { readings, selection }: OpenedImport,
   wanted: FoundEntry['origin']['source'],
@@ -98,12 +95,9 @@ function byFile(
   return { files, isMoved: ({ origin }) => moved.has(origin) }
 }
 
-/**
- * Empties imported export files instead of deleting them, because scripts may still load them into Airflow. Returns the
- * removed locations.
- */
+/** An export stays as an empty file, for scripts that load it into Airflow. Returns the places that are gone. */
 function emptyExports(project: Project, opened: OpenedImport, code: readonly CodeFile[]): string[] {
-  // Keep the exports if anything in them could not be read, because those values are not in Vault.
+  // What could not be read is not in Vault.
   const findings = opened.readings.flatMap((one) => (one.source === 'airflow-export' ? one.findings : []))
   if (findings.some(({ severity }) => severity === 'error')) return []
   const { files, isMoved } = byFile(opened, 'airflow-export')
@@ -113,7 +107,7 @@ function emptyExports(project: Project, opened: OpenedImport, code: readonly Cod
     const path = project.pathOf(file)
     const isOpened = python.some(({ text }) => text.includes(basename(file)))
     const isWhole = found.every((one) => isMoved(one) || defaults.has(one.origin.where))
-    // An export made for adopt can always be emptied, because the database still has its contents.
+    // The database still has all that an export for adopt has.
     if (!found.every(isFreshExport) && (isOpened || !isWhole)) return []
     const isDone = project.draft.attempt(path, () =>
       project.draft.write(path, path.endsWith('.env') ? '' : `{}${lineEndOf(project.draft.read(path))}`),
@@ -122,7 +116,7 @@ function emptyExports(project: Project, opened: OpenedImport, code: readonly Cod
   })
 }
 
-/** Removes imported entries from airflow_settings.yaml, and returns their locations. Pools are not changed. */
+/** Returns the places that are gone from airflow_settings.yaml. Its pools stay. */
 function dropFromAstroSettings(project: Project, opened: OpenedImport): string[] {
   const { files, isMoved } = byFile(opened, 'airflow-settings')
   return [...files].flatMap(([file, all]) => {

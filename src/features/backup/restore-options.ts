@@ -5,36 +5,33 @@ import type { Coverage } from './model/coverage.ts'
 import type { StoredBackupOptions } from './find.ts'
 
 export interface RestoreBackupOptions extends StoredBackupOptions {
-  /** The single entry to restore, as `id` or `variable:id`. Default: restore everything. */
+  /** An id, or `variable:id`. Default: everything. */
   readonly entry?: string | undefined
-  /** Allow replacing an initialised Vault. A cluster is backed up first, encrypted for `recipient`. */
+  /** Allows a Vault that is initialised. A cluster is first backed up for `recipient`. */
   readonly replace?: boolean | undefined
   readonly recipient?: readonly string[] | undefined
-  /**
-   * Do not repeat the revocations, removals and retirements made after the backup, so their targets work again. Default
-   * false.
-   */
+  /** Accept that what was revoked, removed or retired after the backup works again. Default false. */
   readonly leaveOpen?: boolean | undefined
-  /** Asks for confirmation. Called before anything is changed, and again before revocations are repeated. */
+  /** Asked before anything is changed, and again before anything is shut out. */
   readonly approve: (steps: readonly string[], address: string) => Promise<boolean>
 }
 
 export interface ShutOut {
-  /** A description of the event, such as `role:ci was revoked`. */
+  /** `role:ci was revoked` */
   readonly what: string
-  /** `left open` means that the event was deliberately not repeated, because of `leaveOpen`. */
+  /** `left open` is what `leaveOpen` asks for. */
   readonly state: 'shut out' | 'open' | 'left open'
-  /** The reason why the state is `open`. */
+  /** Why it is open. */
   readonly reason: string | null
 }
 
 export interface AfterRestore {
   readonly revocationLog: Coverage
-  /** The items that were revoked, removed or retired after the backup, and that the restore reinstated. */
+  /** What was revoked, removed or retired after the backup, and came back with it. */
   readonly shutOut: readonly ShutOut[]
-  /** The results of testing restored entries that have a rotate rule against their providers. */
+  /** The restored entries with a rotate rule, tested at their providers. */
   readonly rotated: readonly LoginCheck[]
-  /** Why the restore must be run again. Null if it is finished. */
+  /** Why the restore has to be run again. Null if it is finished. */
   readonly unfinished: string | null
 }
 
@@ -43,15 +40,15 @@ export interface BackupRestored extends Partial<AfterRestore> {
   readonly outcome: 'restored' | 'unchanged' | 'declined'
   /** The backup's name. */
   readonly name: string
-  /** The backup or folder that contains the replaced data. */
+  /** The backup or the folder that holds what was replaced. */
   readonly before?: string | undefined
-  /** When a single entry is restored: each version's number in the backup (`was`) and its new number (`is`). */
+  /** When one entry is restored, this has each version's number in the backup and its number now. */
   readonly versions?: readonly { readonly was: number; readonly is: number }[]
-  /** Notes and follow-up steps for the user. */
+  /** What is left to know or to do. */
   readonly notes: readonly string[]
 }
 
-/** The result of replacing a store, plus the digests that `finishRestore` merges into the restored Vault. */
+/** The result of replacing a store, with what `finishRestore` carries over from it. */
 export interface Replaced extends BackupRestored {
   readonly digests?: RevokedRecords | undefined
 }

@@ -1,4 +1,4 @@
-/** Queries the state of the environment's Vault, for commands that must also work while Vault is down. */
+/** Asks the environment's Vault about itself, for commands that also have to work while it is down. */
 import { existsSync } from 'node:fs'
 import { CommandError } from '../../base/findings/failure.ts'
 import { BackupError, reasonOf } from '../../core/backups/errors.ts'
@@ -12,7 +12,7 @@ import { sealStatus } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { openNode } from '../cluster/index.ts'
 
-/** A value from Vault or, in `unknown`, the reason why it is unavailable. */
+/** `unknown` says why Vault gave no answer. */
 export type Answer<T> = { readonly value: T } | { readonly value?: undefined; readonly unknown: string }
 
 const TIMEOUT_MS = 5000
@@ -21,11 +21,7 @@ export function isEmbedded({ target, env }: OpenHub): boolean {
   return target.kind === 'embedded' && !env.get('VAULT_ADDR')
 }
 
-/**
- * Fails if the embedded store does not exist. Otherwise the command would create an empty store, which a restore would
- * then refuse to replace.
- * @throws {CommandError}
- */
+/** Otherwise the work would create an empty store, which a restore then refuses to replace. @throws {CommandError} */
 export function requireExistingStore(hub: OpenHub): void {
   if (!isEmbedded(hub) || existsSync(hub.run.vault)) return
   requireStoreConsent(hub)
@@ -34,10 +30,10 @@ export function requireExistingStore(hub: OpenHub): void {
   })
 }
 
-/** Returns the ID that backups of this Vault record as their `origin`. Needs no login. */
+/** The ID that backups of this Vault have as their `origin`. Needs no login. */
 export function readOrigin(hub: OpenHub, { observer, signal }: OperationOptions): Promise<Answer<string>> {
   return answerOf(signal, async () => {
-    if (isEmbedded(hub) && !existsSync(hub.run.vault)) return { unknown: 'the store does not exist' }
+    if (isEmbedded(hub) && !existsSync(hub.run.vault)) return { unknown: 'there is no store' }
     const id = isEmbedded(hub)
       ? await withVault({ hub, observer, isLook: true, work: async ({ storeId }) => storeId })
       : await clusterIdOf(hub, signal)
@@ -60,7 +56,7 @@ export function readRecordOfBackups(
   }))
 }
 
-/** Returns the cluster's ID, which any unsealed node can report. */
+/** Any unsealed node knows it. */
 async function clusterIdOf(hub: OpenHub, signal: AbortSignal): Promise<string | undefined> {
   const endpoint = await endpointOf(hub)
   const answers = await Promise.allSettled(
@@ -75,9 +71,9 @@ async function clusterIdOf(hub: OpenHub, signal: AbortSignal): Promise<string | 
   return [...ids][0]
 }
 
-async function answerOf<T>(signal: AbortSignal, query: () => Promise<Answer<T>>): Promise<Answer<T>> {
+async function answerOf<T>(signal: AbortSignal, ask: () => Promise<Answer<T>>): Promise<Answer<T>> {
   try {
-    return await query()
+    return await ask()
   } catch (error) {
     signal.throwIfAborted()
     return { unknown: reasonOf(error) }

@@ -1,4 +1,4 @@
-/** Runs a function in a private temporary folder, and removes the folder afterwards. */
+/** A private temporary folder, which is removed when the work in it has ended. */
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

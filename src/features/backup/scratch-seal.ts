@@ -1,7 +1,4 @@
-/**
- * Configures a scratch server's seal, and lists the files and addresses that the seal needs. Key files are symlinked,
- * never copied.
- */
+/** The seal of a scratch server, and what it needs from outside. The server gets links to key files, never copies. */
 import { existsSync, statSync, symlinkSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import type { ClusterDescription } from '../../core/cluster/description.ts'
@@ -17,10 +14,10 @@ import type { SealAccess } from './sandbox.ts'
 const OF_A_REAL_NODE = ['storage', 'ha_storage', 'listener', 'audit', 'service_registration']
 
 export interface ScratchSeal {
-  /** The seal's description, or the text of a `seal` block. */
+  /** A string is the text of a `seal` block. */
   readonly seal: ClusterDescription['seal'] | string
   readonly env: Readonly<Record<string, string>>
-  /** Undefined if Plenum cannot determine what the seal connects to, as with a cloud KMS. */
+  /** Undefined if Plenum cannot tell what the seal connects to, as with a cloud KMS. */
   readonly access: SealAccess | undefined
 }
 
@@ -31,7 +28,7 @@ export function lendSeal({ hub, environment }: Session, backup: Backup, keys: Ba
   if (keys.seal !== undefined) return sealInFile(keys.seal)
   const described = readClusterFolder({ hub: hub.file, environment, dir: keys.dir })
   const lacking = (what: string) =>
-    new BackupError('backup-locked', `${backup.name} needs its ${type} seal, but ${what} is missing`)
+    new BackupError('backup-locked', `${backup.name} needs its ${type} seal, and ${what} is missing`)
   if (described?.seal.kind !== type) throw lacking("the cluster's folder")
   const { seal, path, nodes } = described
   const home = join(path, nodes[0]?.name ?? '')
@@ -51,21 +48,18 @@ export function lendSeal({ hub, environment }: Session, backup: Backup, keys: Ba
   }
 }
 
-/**
- * Reads a `seal` block from a file. Rejects a full server configuration, which would point the scratch server at the
- * storage, ports and peers of a real node.
- */
+/** A whole configuration would lead the scratch server to the storage, the ports and the peers of a real node. */
 function sealInFile(file: string): ScratchSeal {
   const text = readText(file)
   const blocks = blocksIn(text)
   const keys = new Set(blocks.map(({ key }) => key))
   if (!keys.has('seal') || OF_A_REAL_NODE.some((key) => keys.has(key)))
-    throw new BackupError('backup-locked', `${shown(file)} must contain only the server's seal block`)
+    throw new BackupError('backup-locked', `${shown(file)} has to hold the server's seal block, and nothing else`)
   const [only, ...others] = blocks
   return { seal: text, env: {}, access: only && others.length === 0 ? accessOf(only.value) : undefined }
 }
 
-/** Parses the HCL blocks. On a syntax error it returns no blocks, because the error message could quote a key. */
+/** None for a syntax error, whose message could quote a key. */
 function blocksIn(text: string): readonly SyntaxEntry[] {
   try {
     return parseSyntax(text).entries

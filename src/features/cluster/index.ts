@@ -1,4 +1,4 @@
-/** The parts of `cluster` that other features use. */
+/** What other features use of `cluster`. */
 export { planComposeService, writeClusterFiles } from './configure.ts'
 export { explainMissingProgram, findProgram, serverTitle } from './find-program.ts'
 export { memberProblems } from './keys/health.ts'

@@ -1,7 +1,4 @@
-/**
- * Lists an environment's roles, secret IDs and certificates, with their owner, age, last use and expiry. Changes
- * nothing.
- */
+/** Lists every role, secret-id and certificate of an environment, with owner, age, last use and end. Changes nothing. */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, AUTH_MOUNT, type HubRole, placeOfRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
@@ -20,22 +17,19 @@ import { timerRoles } from '../../core/credentials/timer-roles.ts'
 import { type Issuer, issuerIn } from '../../core/credentials/issuer.ts'
 import { readUses, type Uses } from './uses.ts'
 
-/** A role, secret ID or certificate. Times are in Unix ms, and are absent if they do not apply or are unknown. */
+/** Times are Unix ms. They are absent where there is none, or none is known. */
 export interface ListedCredential extends Partial<Issuer> {
   readonly kind: 'role' | 'secret-id' | 'certificate'
   /** A role's short name. For a certificate: `authority`, `client`, `server` or a node's name. */
   readonly name: string
-  /** The project that owns the credential, or the hub's name if no project does. */
+  /** The project, or else the hub. */
   readonly owner: string
-  /**
-   * `missing` is a declared role that does not exist in Vault. `replaced` is a secret ID that still works, but that
-   * this machine has replaced.
-   */
+  /** `missing`: a declared role that Vault lacks. `replaced`: it works, and this machine has its successor. */
   readonly state: HeldCredential['state'] | 'replaced' | 'missing'
-  /** The credential's folder or file on this machine, or the address that serves the certificate. */
+  /** The folder or file on this machine, or the address that serves it. */
   readonly place?: string | undefined
   readonly accessor?: string | undefined
-  /** For roles only: the auth method, and the type and TTL of the tokens that the role issues. */
+  /** Only a role has this: its auth method, and the tokens that it gives. */
   readonly tokens?: { readonly mount: string; readonly type: string; readonly ttlSeconds: number } | undefined
   readonly createdAt?: number | undefined
   readonly lastUsedAt?: number | undefined
@@ -44,28 +38,25 @@ export interface ListedCredential extends Partial<Issuer> {
 
 export interface CredentialList {
   readonly credentials: readonly ListedCredential[]
-  /**
-   * The roles whose secret IDs this token cannot list. For these roles, `credentials` includes only the secret ID on
-   * this machine.
-   */
+  /** The roles whose secret-ids this token may not list. Of these only the one on this machine is there. */
   readonly hidden: readonly string[]
-  /** The time of the first audit log record. Undefined if no log was read. */
+  /** Where the audit logs begin. Undefined if none was read. */
   readonly logsSince: number | undefined
-  /** The roles that Vault lists as locked out. Empty if this token cannot see lockouts. */
+  /** The roles that Vault lists as locked out, if this token may see that. */
   readonly locked: readonly LockedRole[]
-  /** True if lockout may be enabled, but this token cannot see which roles are locked out. */
+  /** Lockout may be on, and this token may not see who is locked out. */
   readonly isLockoutHidden: boolean
 }
 
 export interface ListCredentialsOptions extends CredentialOptions {
-  /** Set to false to skip reading the audit logs, which may be large. Default true. */
+  /** False leaves the audit logs unread, which may be large. Default true. */
   readonly lastUse?: boolean | undefined
 }
 
 interface Role extends Pick<HubRole, 'name' | 'login'> {
   readonly short: string
   readonly owner: string
-  /** True for the role of a scheduled job. Only a hardened cluster has these roles. */
+  /** Only a hardened cluster has the roles of timers. */
   readonly isTimer?: boolean
 }
 
@@ -134,9 +125,9 @@ const ROLES_AT_ONCE = 8
 async function ofRole(
   role: Role,
   held: Holding | undefined,
-  context: Look,
+  look: Look,
 ): Promise<Pick<CredentialList, 'credentials' | 'hidden'>> {
-  const { client, uses, signal } = context
+  const { client, uses, signal } = look
   const { mount, name } = placeOfRole(role)
   const own = { name: role.short, owner: role.owner }
   const settings = await unlessDenied(() => readRole(client, mount, name, signal).catch(unlessRoleGone))
@@ -166,7 +157,7 @@ async function ofRole(
       : [{ kind: 'secret-id', ...own, state: held.credential.state, place: held.files.folder }]
   const known = all === 'hidden' ? [held?.info ?? []].flat() : all
   return {
-    credentials: [head, ...unknown, ...secretIds(role, known, held, context)],
+    credentials: [head, ...unknown, ...secretIds(role, known, held, look)],
     hidden: all === 'hidden' ? [role.short] : [],
   }
 }
@@ -184,7 +175,7 @@ function secretIds(
     .map((info) => {
       const { accessor, createdAt, expiresAt, metadata } = info
       const isHeld = accessor === held?.info?.accessor
-      const isIdentifiable = metadata[SERIAL] !== undefined || unmarked === 1
+      const isToldApart = metadata[SERIAL] !== undefined || unmarked === 1
       return {
         kind: 'secret-id',
         name: role.short,
@@ -194,7 +185,7 @@ function secretIds(
         accessor,
         ...issuerIn(metadata),
         createdAt,
-        lastUsedAt: isIdentifiable ? uses?.of(role.name, metadata)?.last : undefined,
+        lastUsedAt: isToldApart ? uses?.of(role.name, metadata)?.last : undefined,
         expiresAt,
       }
     })

@@ -1,7 +1,4 @@
-/**
- * Finds Airflow's processes on this machine through Linux's /proc. On other systems it finds none, so a restart cannot
- * be confirmed.
- */
+/** Finds Airflow's processes on this machine, in Linux's /proc. Elsewhere it finds none, which proves no restart. */
 import { existsSync, readdirSync } from 'node:fs'
 import { uptime } from 'node:os'
 import { sep } from 'node:path'
@@ -9,12 +6,9 @@ import { readProcFile } from '../../base/system/proc.ts'
 
 export interface AirflowProcess {
   readonly pid: number
-  /** The start time in Unix ms, by this machine's clock. */
+  /** Unix ms, by this machine's clock. */
   readonly startedAt: number
-  /**
-   * Checks whether the process reads its settings from `folder` itself, not from a copy. False if this user cannot read
-   * the process's environment.
-   */
+  /** Whether its settings lead into this folder, and not to a copy. False if they are hidden from this user. */
   reads(folder: string): boolean
 }
 
@@ -37,7 +31,7 @@ export function airflowProcesses(pids: readonly number[] = allPids()): AirflowPr
   })
 }
 
-/** Lists all PIDs. Returns none if PID 1 is hidden, because other users' processes are then hidden too. */
+/** None where the first process is hidden, because then those of other users are too. */
 function allPids(): number[] {
   return existsSync('/proc/1/stat') ? readdirSync('/proc').map(Number).filter(Number.isInteger) : []
 }

@@ -1,6 +1,6 @@
 /**
- * Reads from the audit logs when and from where each secret ID was last used. Vault copies a secret ID's metadata into
- * its tokens and logs it in plaintext, so the serial that Plenum stores in the metadata appears with every request.
+ * When and from where each secret-id was last used, from the audit logs. Vault copies a secret-id's metadata into its
+ * tokens and logs it in clear, so the serial that Plenum puts there shows with every request.
  */
 import { namePrefix } from '../../hub/index.ts'
 import { readHubLogs } from '../../core/audit-log/find.ts'
@@ -10,20 +10,17 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { CredentialOptions } from './list.ts'
 
 export interface Use {
-  /** The time of the last use in Unix ms, by the server's clock. */
+  /** Unix ms, by the server's clock. */
   last: number
   readonly addresses: Set<string>
 }
 
 export interface Uses {
-  /** The time of the first log record. Undefined if there are no records. */
+  /** The logs reach back so far. Undefined without a record. */
   readonly since: number | undefined
-  /** True if no node's log or log file is missing, and every line could be read. */
+  /** No node's log is missing, no file is lost, and every line could be read. */
   readonly isWhole: boolean
-  /**
-   * Returns the use of the secret ID with this `metadata`, or of the whole role if `metadata` is omitted. A role's
-   * secret IDs that have no serial are counted as one.
-   */
+  /** Without `metadata`: any use of the role. All secret-ids of a role that have no serial count as one. */
   of(role: string, metadata?: Readonly<Record<string, string>>): Use | undefined
 }
 
@@ -45,7 +42,7 @@ export async function readUses(hub: OpenHub, { auditLog, observer, signal }: Cre
     },
     { signal },
   )
-  for (const gap of gaps) warn(observer, `last-use data may be incomplete: ${gap}`)
+  for (const gap of gaps) warn(observer, `uses may be missing: ${gap}`)
   const declared = hub.target.kind === 'remote' ? 1 + hub.target.otherAddresses.length : 1
   return {
     since,

@@ -1,6 +1,6 @@
 /**
- * Reads a Vault path using one of Airflow's roles. If the user cannot log in with that role, falls back to evaluating
- * the role's policy locally and reading the field names with the user's own token.
+ * Asks Vault for a path as a role of Airflow does. Who cannot log in as that role gets the next best: the role's policy
+ * is judged here, and the names of the fields are read with the own token.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
 import type { HubAccess, HubRole } from '../../hub/index.ts'
@@ -14,14 +14,11 @@ import type { Entry } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { connect } from '../../core/runtime/connect.ts'
 
-/**
- * The result of a read. `refused`: Airflow gets a 403. `hidden`: the user's token cannot determine the result.
- * Undefined: Airflow gets a 404.
- */
+/** `refused`: Airflow gets a 403. `hidden`: this token cannot tell. Undefined: a 404. */
 export type Answer = Content | 'refused' | 'hidden' | undefined
 
 export interface Asker {
-  /** Explains why the read cannot be done exactly as Airflow does it. Undefined if it can. */
+  /** What could not be done as Airflow does it. */
   readonly limit: string | undefined
   ask(place: Pick<Entry, 'kind' | 'path'>): Promise<Answer>
   close(): Promise<void>
@@ -50,10 +47,7 @@ export function isOfLogin({ path }: VaultError): boolean {
   return path.startsWith('auth/')
 }
 
-/**
- * Logs in with the role's credentials on this machine, or else with a secret ID that expires after a minute. Returns
- * undefined if neither is possible.
- */
+/** With the role's credentials on this machine, else with a secret-id that ends after a minute. */
 async function clientOf(session: Session, access: HubAccess, role: HubRole): Promise<VaultClient | undefined> {
   const { client, endpoint, signal } = session
   try {
@@ -71,7 +65,7 @@ async function byPolicy(session: Session, { name }: HubRole): Promise<Asker> {
   const text = await unlessDenied(() => readPolicy(session.client, name, session.signal))
   const acl = text === 'hidden' ? undefined : compileAcl([parsePolicy(name, text ?? '')], undefined, Date.now())
   return {
-    limit: `your token cannot log in as ${name}${acl === undefined ? ' or read its policy' : ", so the role's policy was evaluated locally"}`,
+    limit: `this token cannot sign in as ${name}${acl === undefined ? ' or read its policy' : ', so its policy is judged here'}`,
     async ask(place) {
       const request = {
         path: `${session.mount}/data/${place.path}`,

@@ -1,2 +1,2 @@
-/** The parts of `entries` that other features use. */
+/** What other features use of `entries`. */
 export { followUi } from './follow-ui.ts'

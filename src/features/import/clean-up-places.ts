@@ -1,4 +1,7 @@
-/** Provides what a clean-up and its undo need to access: the undo records in Vault, the database and files on disk. */
+/**
+ * Gives a clean-up, and its undoing, access to what they change: the undo records in Vault, the database, and files on
+ * the disk.
+ */
 import { readFileSync } from 'node:fs'
 import type { AirflowDatabase } from '../../airflow/db/index.ts'
 import { type FileAccess, FinishError, type FinishPorts, type UndoStore } from '../../sources/clean-up/index.ts'
@@ -23,7 +26,7 @@ const DISK: FileAccess = {
   read: (path) => readFileSync(path),
   replace(path, before, after) {
     if (!readFileSync(path).equals(before))
-      throw new FinishError('finish-file-changed', `${shown(path)} was modified while Plenum was updating it`)
+      throw new FinishError('finish-file-changed', `${shown(path)} was edited at the same time`)
     writePublicFile(path, after)
   },
 }

@@ -1,7 +1,4 @@
-/**
- * Requires the user's consent before Plenum connects to a database server, or runs a `_cmd` setting, that is configured
- * in a folder's files.
- */
+/** Requires the user's consent before Plenum uses a database server, or runs a `_cmd` setting, that a folder's files name. */
 import { readDsn } from '../../airflow/db/dsn.ts'
 import type { DatabaseTarget } from '../../airflow/db/index.ts'
 import { isSecretName } from '../../airflow/detect/index.ts'
@@ -11,10 +8,7 @@ import { realPath } from '../../core/runtime/consent-records.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 import { ImportError } from '../../sources/read/index.ts'
 
-/**
- * Requires consent to connect to the database. SQLite needs no consent, because nothing is sent over the network.
- * @throws {ImportError} 'address-untrusted'
- */
+/** A SQLite file needs none, because nothing is sent. @throws {ImportError} 'address-untrusted' */
 export async function requireDatabaseConsent(
   folder: string,
   target: DatabaseTarget,
@@ -24,12 +18,12 @@ export async function requireDatabaseConsent(
   if (request === undefined || options.consent === undefined || (await options.consent.obtain(request))) return
   throw new ImportError(
     'address-untrusted',
-    `did not connect to ${visible(request.target)}: you have not approved this server for this folder`,
+    `did not connect to ${visible(request.target)}: you have not accepted it for this folder`,
     { hint: TRUST_HINT },
   )
 }
 
-/** Builds the consent request for a `_cmd` setting. The command is not displayed, because it may contain a secret. */
+/** The command itself is not shown, because it may contain a secret. */
 export function commandRequest(folder: string, setting: string, command: string): ConsentRequest {
   return { folder, kind: 'command', target: `the command of ${setting}`, sends: [], detail: command }
 }
@@ -39,19 +33,19 @@ function databaseRequest(folder: string, target: DatabaseTarget, env: NodeJS.Pro
   if (dsn.kind === 'sqlite') return undefined
   const variables = variablesWithin(target.dsn.reveal(), env)
   const sends = [
-    // If the URL has no password, the PostgreSQL driver uses these automatically.
+    // The driver falls back on these by itself.
     ...(dsn.kind === 'postgres' && !dsn.password ? ['your PGPASSWORD or ~/.pgpass'] : []),
     ...variables.map(([name]) => `the variable ${name}`),
     ...(dsn.tls.cert === undefined ? [] : [`the client certificate ${realPath(dsn.tls.cert)}`]),
   ]
-  // Mask variable values in the label, because a file can also put a secret into the host or database name.
+  // A file can also put a secret into the name of the host or the database.
   const label = variables.reduce((text, [name, value]) => text.replaceAll(value, () => `\${${name}}`), target.label)
   return { folder, kind: 'server', target: label, sends }
 }
 
 /**
- * Returns the user's environment variables whose value appears in the URL. Comparing values finds them no matter how
- * the files passed them along. Short values are ignored, because they could match by chance.
+ * The user's variables whose value is in the URL. Comparing values finds them however the files passed them on. Short
+ * values would match by chance.
  */
 function variablesWithin(url: string, env: NodeJS.ProcessEnv): [name: string, value: string][] {
   return Object.entries(env)

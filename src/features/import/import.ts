@@ -1,6 +1,6 @@
 /**
- * Runs an import after its sources have been read: builds the plan, asks for confirmation, writes values to Vault and
- * declarations to plenum.yaml, and verifies that every entry can be read back.
+ * An import, after its sources were read: makes the plan, asks, writes values to Vault and declarations to plenum.yaml,
+ * and proves that everything arrives.
  */
 import { existsSync } from 'node:fs'
 import { encodeLike, readBytes } from '../../base/text/index.ts'
@@ -26,21 +26,18 @@ import type { OpenedImport } from './opened-import.ts'
 
 export interface ImportRunOptions extends OperationOptions {
   readonly overwrite?: boolean | undefined
-  /** Stop after showing the plan. */
+  /** Ends after the plan. */
   readonly dryRun?: boolean | undefined
-  /** The port for the embedded server, if it must be started. */
+  /** The port of the embedded server, where it has to be started. */
   readonly port?: number | undefined
-  /** A file to write the declarations to instead of plenum.yaml. */
+  /** The path of a file that gets the declarations instead of plenum.yaml. */
   readonly out?: string | undefined
-  /** Used to get service account tokens, so that entries can be read back with roles that log in through Kubernetes. */
+  /** Gets the tokens with which roles that log in with a service account read the entries back. */
   readonly kubectl?: Kubectl | undefined
   readonly approve: Approve
 }
 
-/**
- * Imports the selected entries. Returns undefined in a dry run, or if the plan was not approved.
- * @throws {CommandError}
- */
+/** Undefined when nothing was changed: a dry run, or a plan that was not approved. @throws {CommandError} */
 export async function importEntries(
   opened: OpenedImport,
   options: ImportRunOptions,
@@ -63,8 +60,7 @@ export async function importEntries(
       const planned = await planImport(hub, entries, planning)
       const { plan } = planned
       const leftAlone = leftAloneOf(plan, {
-        driftHint:
-          'see the plan above for the differences, and run the command again with --overwrite to replace the value in Vault',
+        driftHint: 'the plan above says what differs; the same call with --overwrite writes it again',
       })
       observer.tell({ kind: 'planned', plan })
       if (dryRun || (plan.changes.length > 0 && !(await approve(plan, endpoint)))) return undefined
@@ -72,23 +68,23 @@ export async function importEntries(
       const applied = await apply(hub, last, planning)
       const changes = last.plan.changes.map(({ address }) => address)
       const arrived = arrivedEntries(entries, { applied, leftAlone, planned: changes })
-      // Report the result now, because changes that were not applied may make the next steps fail.
+      // Reported before the next steps, because they may fail as a result of what was not applied.
       observer.tell({ kind: 'applied', applied })
       const written = new Set(applied.done.map(({ address }) => address))
       await finishHistory(hub.hub, arrived, written, planning)
       if (arrived.length > 0) {
-        // If all entries were written, reuse the declarations built earlier. Rebuilding them is slow for a large
-        // plenum.yaml.
+        // Usually all entries have arrived, and the text that exists already is right. Making it again takes time for a
+        // large plenum.yaml.
         declare(arrived.length === entries.length ? whole : opened.hub.declaring(arrived), options)
       }
       if (signal.aborted) throw interrupted(applied)
       if (arrived.length === 0) return { applied, leftAlone, proof: [] }
-      // Publish only if plenum.yaml now contains all the declarations in `hub`.
+      // Otherwise `hub` has declarations that plenum.yaml has not got.
       if (arrived.length === entries.length && options.out === undefined)
         await publishAfter(hub.hub, plan, applied, { ...planning, target: hub.target })
       await warnOfNewExpiry(hub, applied, planning)
       requireRoles(hub, plan)
-      // Verification uses the clients' own credentials, which a new hub does not have yet.
+      // The proof is made with the readers' own credentials; a hub that was just made has none yet.
       await writeReaderCredentials(hub, planned.access, { endpoint, client, signal })
       const proof = await proveImport(hub, arrived, { endpoint, kubectl: options.kubectl, observer, signal })
       return { applied, leftAlone, proof }
@@ -96,13 +92,13 @@ export async function importEntries(
   })
 }
 
-/** Verifies an earlier import again, without changing anything. */
+/** Proves again that an earlier import arrives, and changes nothing. */
 export async function checkImport(
   { hub: into, selection: { entries } }: OpenedImport,
   { port, kubectl, observer, signal }: Pick<ImportRunOptions, 'port' | 'kubectl' | 'observer' | 'signal'>,
 ): Promise<ImportOutcome> {
   requireImported(into, 'check')
-  // Treat all entries as declared, because the check compares values in Vault whether or not plenum.yaml declares them.
+  // All entries count as declared here: this is about values in Vault, whether plenum.yaml declares them or not.
   const { hub } = into.declaring(entries)
   const proof = await withVault({
     hub,
@@ -116,8 +112,8 @@ export async function checkImport(
 }
 
 /**
- * Writes the entries' older versions, if any, after creating the mount that they need. Returns a new plan, because
- * these writes make the original one outdated.
+ * Writes the older versions of objects, if there are any. That needs the mount, so it is made first. It also changes
+ * what the plan is based on, so the plan is made again.
  */
 async function afterHistory(
   hub: OpenHub,
@@ -143,12 +139,11 @@ async function apply(
   return executePlan(hub, plan, { access, resolved, client, observer, signal })
 }
 
-/** The number of bytes needed to detect a file's encoding, which is the length of the longest byte order mark. */
+/** How many bytes at the beginning of a file show its encoding: the longest byte order mark. */
 const MARK = 3
 
 /**
- * Writes the declarations. They include only entries that were written to Vault, so that plenum.yaml never declares a
- * missing entry.
+ * Writes the declarations. They only name what is in Vault, so that plenum.yaml never declares what is missing there.
  * @throws {CommandError} 'import-hub-changed'
  */
 function declare({ text, changed }: Declared, { out, observer }: ImportRunOptions): void {
@@ -165,30 +160,26 @@ function declare({ text, changed }: Declared, { out, observer }: ImportRunOption
   }
 }
 
-/** Fails if the file was edited while the plan was being reviewed, so that those edits are not overwritten. */
+/** Somebody may have edited the file while the plan was read and approved, and would lose that. */
 function requireSame({ file, before }: ChangedFile): void {
   if ((existsSync(file) ? readHubFile(file) : undefined) === before) return
-  throw new CommandError(
-    'import-hub-changed',
-    `${shown(file)} was edited during the import, so Plenum did not update it`,
-    {
-      hint: 'the values are already in Vault; run the import again to add their declarations',
-    },
-  )
+  throw new CommandError('import-hub-changed', `${shown(file)} was edited during the import, and is left as it is`, {
+    hint: 'the values are in Vault: run the import again, and it adds their declarations',
+  })
 }
 
-/** Fails if `--out` is used and the declarations span more than one file. */
+/** `--out` takes one text. */
 function requireOneFile({ changed }: Declared, { out }: ImportRunOptions): void {
   if (out === undefined || changed.length <= 1) return
   const files = changed.map(({ file }) => shown(file)).join(', ')
   throw wrongCall(
-    `--out writes a single file, but these declarations belong in several: ${files}`,
-    'import one project at a time with --only, or omit --out',
+    `--out takes one file, and these declarations belong into several: ${files}`,
+    'import one project after the other with --only, or leave --out away',
   )
 }
 
 function interrupted({ done, left, notDone }: ApplyResult): CommandError {
-  return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} remaining`, {
-    hint: 'run the command again to resume; nothing will be written twice',
+  return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} left`, {
+    hint: 'run it again: it goes on where it stopped, and writes nothing twice',
   })
 }

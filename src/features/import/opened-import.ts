@@ -6,9 +6,9 @@ import type { ReadSources } from './sources.ts'
 
 export interface OpenedImport extends ReadSources {
   readonly hub: ImportHub
-  /** The entries' older versions and settings, when importing from another Vault. */
+  /** Older versions and settings of the objects, if they come from another Vault. */
   readonly history: History
   readonly selection: Selection
-  /** Returns the DAG files from `--dags`, or else those next to the sources. */
+  /** The DAGs that `--dags` names, or those beside the sources. */
   readonly dags: () => readonly DagFile[]
 }

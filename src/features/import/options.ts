@@ -3,7 +3,7 @@ import type { DetectedVersion, SourceKind, SpellingRules } from '../../sources/r
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import type { HubOptions } from '../../core/runtime/open-hub.ts'
 
-/** The kind of source to import from. `folder` means all the sources found in a folder. */
+/** `folder` means every source that a folder has. */
 export type ImportSource = 'folder' | SourceKind
 
 export interface ImportOptions extends HubOptions {
@@ -36,41 +36,41 @@ export interface ImportOptions extends HubOptions {
   readonly out?: string
   readonly name?: string
   readonly airflowVersion?: string
-  /** The Airflow version detected in other project files. Used if no source specifies one. */
+  /** The version of Airflow that other files of the project show. It counts where no source shows one. */
   readonly seenVersion?: string | undefined
-  /** The versions installed on this machine. They take precedence over versions detected in the sources. */
+  /** The versions that are installed on this machine. They count before those of the sources. */
   readonly installedVersions?: readonly DetectedVersion[]
-  /** Transforms the contents of plenum.yaml before it is parsed. The change is saved along with the declarations. */
+  /** Changes the text of plenum.yaml before it is read. The change is written with the declarations. */
   readonly amend?: (text: string, isNew: boolean) => string
   readonly provider?: string
   readonly port?: number
   readonly all?: boolean
 
-  /** The contents of standard input, used for the path `-`. */
+  /** The content of the file `-`. */
   readonly input?: Sensitive<Buffer>
-  /** Whether to decrypt explicitly passed files with `sops`. Files found in a folder are never decrypted. */
+  /** Whether files that are named in the call are decrypted with `sops`. Those found in a folder never are. */
   readonly decrypt?: boolean
 
-  // Options for the `airflow-db` source.
+  // airflow-db
   readonly airflowHome?: string
   readonly dsn?: string
   readonly fernetKeyFile?: string
   readonly schema?: string
   readonly writeDsn?: string
-  /** Called with the name of a `_cmd` setting to approve running its command. If omitted, `consent` is used. */
+  /** Is asked with the name of a `_cmd` setting before its command runs. Default: `consent` decides. */
   readonly mayRun?: (setting: string) => Promise<boolean>
-  // Options for the `folder` source.
-  /** If true, a folder without any sources yields no entries instead of an error. */
+  // folder
+  /** A folder without any source gives no entries. Default: it is an error. */
   readonly mayBeEmpty?: boolean
-  /** Compose files, relative to the folder. Defaults to the files that docker compose would use there. */
+  /** Relative to the folder. Default: those that docker compose takes in the folder. */
   readonly composeFiles?: readonly string[] | undefined
-  /** Export files to read in addition to those in the folder. */
+  /** Exports to read besides those in the folder. */
   readonly exports?: readonly string[]
-  /** Skip Airflow's database, because the caller reads it separately. */
+  /** The caller reads Airflow's database itself. */
   readonly withoutDatabase?: boolean
-  // Options for the `airflow-export` and `folder` sources.
+  // airflow-export, folder
   readonly what?: 'connections' | 'variables'
-  // Options for the `vault` source.
+  // vault
   readonly fromAddress?: string
   readonly fromTokenFile?: string
   readonly fromCaCert?: string

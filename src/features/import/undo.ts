@@ -1,5 +1,6 @@
 /**
- * Undoes a clean-up by restoring what it removed from the sources. Also lists and deletes the undo records in Vault.
+ * Undoes a clean-up: puts back what it removed from the sources. Also lists the undo records in Vault, and deletes
+ * them.
  */
 import type { DatabaseIdentity } from '../../airflow/db/index.ts'
 import {
@@ -25,7 +26,7 @@ export interface RecordOptions extends OperationOptions {
   readonly port?: number | undefined
 }
 
-/** Lists the undo records, newest first. */
+/** The newest first. */
 export function listCleanUps(hub: OpenHub, { port, observer, signal }: RecordOptions): Promise<readonly UndoListed[]> {
   const work = (_: unknown, client: VaultClient): Promise<readonly UndoListed[]> =>
     listUndo(storeOf(hub, client), signal)
@@ -35,15 +36,12 @@ export function listCleanUps(hub: OpenHub, { port, observer, signal }: RecordOpt
 export interface UndoOptions extends RecordOptions {
   readonly source: ImportSource
   readonly paths: readonly string[]
-  /** The `undo` option selects the undo record: an id, or `last`. */
+  /** `undo` in the options names the record: an id, or `last`. */
   readonly options: ImportOptions
   readonly approve: (index: UndoIndex) => Promise<boolean>
 }
 
-/**
- * Restores what a clean-up removed. Returns undefined if the undo was not approved.
- * @throws {FinishError | CommandError | VaultError}
- */
+/** Undefined when it was not approved. @throws {FinishError | CommandError | VaultError} */
 export function undoCleanUp(hub: OpenHub, asked: UndoOptions): Promise<UndoOutcome | undefined> {
   const { options, observer } = asked
   const work = (_: unknown, client: VaultClient): Promise<UndoOutcome | undefined> => undo(hub, client, asked)
@@ -55,7 +53,7 @@ async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Prom
   const listed = await listUndo(storeOf(hub, client), signal)
   const wanted = options.undo ?? 'last'
   const { index: newest } = chosen(listed, wanted)
-  // A dry run does not need the database if the undo record does not identify one.
+  // A dry run does not need the database if the record does not say which one it was.
   const needsDatabase = newest.rows > 0 && (options.dryRun !== true || newest.database !== undefined)
   const database = needsDatabase
     ? await openForWriting(options, await databaseOfSource(source, paths, options))
@@ -74,7 +72,7 @@ async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Prom
   }
 }
 
-/** Deletes the undo record once everything is restored, because it is then just an extra copy of the secrets. */
+/** Removes the record after everything was put back, because it is only one more copy of the secrets then. */
 export async function removeRecord(
   hub: OpenHub,
   client: VaultClient,
@@ -87,16 +85,15 @@ export async function removeRecord(
     if (!(error instanceof VaultError) || error.code !== 'vault-denied') throw error
     warn(
       observer,
-      `the undo record ${id} remains in Vault because your token is not allowed to delete it`,
-      `run \`plenum apply\` to grant that permission to the \`operator\` role, then pass --undo --forget ${id}`,
+      `the record ${id} stays in Vault: this token may not remove it`,
+      `\`plenum apply\` gives the operator that right; then --undo --forget ${id}`,
     )
   }
 }
 
 /**
- * Permanently deletes an undo record, so that its clean-up can no longer be undone. Returns false if the deletion was
- * not approved.
- * @throws {FinishError | VaultError}
+ * Deletes an undo record for good: nobody can put back what it held. False if that was not approved. @throws
+ * {FinishError | VaultError}
  */
 export function forgetCleanUp(
   hub: OpenHub,
@@ -106,7 +103,7 @@ export function forgetCleanUp(
   const work = async (_: unknown, client: VaultClient): Promise<boolean> => {
     const listed = await listUndo(storeOf(hub, client), signal)
     const one = listed.find((each) => idOf(each) === id)
-    if (one === undefined) throw unknown(listed, `undo record ${id} not found`)
+    if (one === undefined) throw unknown(listed, `there is no record ${id}`)
     if (!(await approve(one))) return false
     await forgetUndo(storeOf(hub, client), id, signal)
     return true
@@ -122,7 +119,7 @@ export interface ForgetOptions extends RecordOptions {
 type Undoable = Extract<UndoListed, { kind: 'record' }>
 
 /**
- * Finds the undo record with this id. `last` means the newest record for `database`, or else the newest record overall.
+ * Finds the record with this id. `last` means the newest one that belongs to the database, or else the newest of all.
  */
 function chosen(listed: readonly UndoListed[], id: string, database?: DatabaseIdentity): Undoable {
   const records = listed.filter((one) => one.kind === 'record')
@@ -130,12 +127,12 @@ function chosen(listed: readonly UndoListed[], id: string, database?: DatabaseId
   const own = database === undefined ? open : open.filter(({ index }) => isOfDatabase(index, database))
   const record = id === 'last' ? (own[0] ?? open[0]) : records.find(({ index }) => index.id === id)
   if (record !== undefined) return record
-  throw unknown(listed, id === 'last' ? 'no clean-up to undo' : `undo record ${id} not found`)
+  throw unknown(listed, id === 'last' ? 'nothing was cleaned up' : `there is no record ${id}`)
 }
 
 function unknown(listed: readonly UndoListed[], message: string): FinishError {
   return new FinishError('finish-undo-unknown', message, {
-    hint: listed.length === 0 ? undefined : `available undo records: ${listed.map(idOf).join(', ')}`,
+    hint: listed.length === 0 ? undefined : `there are: ${listed.map(idOf).join(', ')}`,
   })
 }
 

@@ -1,10 +1,9 @@
 /**
- * Opens inputs whose plaintext exists only in memory, and that a clean-up therefore never edits: pipes, and files
- * decrypted with the user's `sops`.
+ * Opens the inputs whose plaintext is only in memory, and which a clean-up therefore never edits: pipes, and
+ * files that the user's own `sops` decrypts.
  *
- * A SOPS file specifies the key services that `sops` logs in to. For that reason, only files that the user passed
- * explicitly are decrypted. If a key service is a Vault, consent is required, because it would receive the user's
- * token.
+ * A SOPS file names the key services that `sops` then logs in to. So only a file that the user named is decrypted,
+ * and a Vault among them needs consent, because it would get the user's token.
  */
 import { realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
@@ -21,14 +20,11 @@ import { reading } from './reading.ts'
 export const STANDARD_INPUT = '-'
 
 export interface UneditedFile extends TextFile {
-  /** Instructions for removing a value from this input manually. */
+  /** How to clean it up by hand. */
   readonly instruction: string
 }
 
-/**
- * Opens the pipes and SOPS-encrypted files among `paths`. Returns them keyed by absolute path.
- * @throws {ImportError}
- */
+/** By absolute path. @throws {ImportError} */
 export async function openUnedited(
   paths: readonly string[],
   options: ImportOptions,
@@ -42,10 +38,7 @@ export async function openUnedited(
   return files
 }
 
-/**
- * Checks whether the path is standard input or a pipe such as `<(…)`, which can be read only once.
- * @throws {ImportError}
- */
+/** A pipe such as `<(…)` can be read only once. @throws {ImportError} */
 export function isPipe(path: string): boolean {
   return path === STANDARD_INPUT || reading(path, () => statSync(path)).isFIFO()
 }
@@ -55,14 +48,14 @@ function piped(path: string, { input }: ImportOptions): UneditedFile {
   const bytes = path === STANDARD_INPUT ? (input?.reveal() ?? Buffer.alloc(0)) : openText(path).bytes
   if (bytes.toString().trim() === '')
     throw new ImportError('import-nothing-found', `${shown} is empty`, {
-      hint: 'check whether the command that produces the piped input failed',
+      hint: 'did the command before the pipe fail?',
     })
   const instruction =
-    'once Airflow reads Vault, remove the value from the origin of the piped input: first from the pods, then from its Secret or file'
+    'once Airflow reads Vault, remove it where the piped text came from: first from the pods, then from its Secret or file'
   return { shown, path: resolve(path), bytes, instruction }
 }
 
-/** The timeout for `sops`. It is long because a key service may wait for a login or a touch on a hardware key. */
+/** A key service may ask for a touch or a login. */
 const TIMEOUT_MS = 120_000
 
 async function decrypted(path: string, options: ImportOptions, signal: AbortSignal): Promise<UneditedFile | undefined> {
@@ -81,7 +74,7 @@ async function decrypted(path: string, options: ImportOptions, signal: AbortSign
   if (program === undefined)
     throw new ImportError(
       'import-sops',
-      `${path} is encrypted with SOPS, but sops was not found on PATH (programs in the current folder are ignored)`,
+      `${path} is encrypted with SOPS, and PATH has no sops outside of the current folder`,
       {
         hint: 'install sops; nothing was imported',
       },
@@ -90,21 +83,19 @@ async function decrypted(path: string, options: ImportOptions, signal: AbortSign
   const { failure, status, stdout } = await run(program, args, { env, timeoutMs: TIMEOUT_MS, signal })
   if (failure !== undefined)
     throw new ImportError('import-sops', `cannot decrypt ${path}: ${REASONS.get(status) ?? `sops ${failure}`}`, {
-      hint: `run \`sops decrypt ${shellQuote(path)} > /dev/null\` to see the error; nothing was imported`,
+      hint: `\`sops decrypt ${shellQuote(path)} > /dev/null\` shows the reason; nothing was imported`,
     })
-  const instruction = `once Airflow reads Vault, remove any references to the value, then remove the value with \`sops edit ${shellQuote(path)}\` (Plenum does not edit encrypted files)`
+  const instruction = `once Airflow reads Vault, remove it with \`sops edit ${shellQuote(path)}\`, after what refers to it; Plenum does not rewrite an encrypted file`
   return { ...file, bytes: Buffer.from(stdout), isSopsDotenv: format === 'dotenv', instruction }
 }
 
-/**
- * Failure reasons by `sops` exit status. The messages of `sops` itself are not shown, because they may quote the file.
- */
+/** By the exit status of sops. Its messages are not shown, because they may quote the file. */
 const REASONS: ReadonlyMap<number | null, string> = new Map([
-  [128, "sops cannot access any of the file's keys"],
-  [51, 'the file was modified after it was encrypted'],
+  [128, 'sops has none of its keys'],
+  [51, 'it was changed after it was encrypted'],
 ])
 
-/** Marks the entries found in `files` as not editable, and attaches the instructions for cleaning them up manually. */
+/** Gives the entries of these files a place that says what to do by hand. */
 export function withoutEdits(read: Reading, files: ReadonlyMap<string, UneditedFile>): Reading {
   if (files.size === 0) return read
   const found = read.found.map((entry): FoundEntry => {

@@ -1,2 +1,2 @@
-/** The exports of `lifecycle` that other features use. */
+/** What other features use of `lifecycle`. */
 export { applyHub } from './apply.ts'

@@ -1,3 +1,3 @@
-/** The exports of `plenum status` that other features use. */
+/** What other features use of `plenum status`. */
 export { withEnvironment } from './model/status.ts'
 export { readHubSections, readStatus } from './status.ts'

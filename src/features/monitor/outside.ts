@@ -1,4 +1,4 @@
-/** The monitor's checks that need no login: the seal status of each node, and the state of a running sync. */
+/** The checks that need no login: the seal of each node, and the state of a running sync. */
 import type { Problem } from '../../base/findings/failure.ts'
 import { sample, type Checked } from './model/metrics.ts'
 import { findCluster, readNodeStates, type NodeState, problemsOfNodes } from '../cluster/index.ts'
@@ -8,10 +8,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { askSync } from '../sync/index.ts'
 
-/**
- * Returns the state of each Vault node. The list is empty if the embedded server is not running and VAULT_ADDR is not
- * set.
- */
+/** Empty if the embedded server does not run, and VAULT_ADDR names no other. */
 export async function nodesOf(hub: OpenHub, signal: AbortSignal): Promise<NodeState[]> {
   if (hub.target.kind !== 'embedded') return readNodeStates(await findCluster(hub, { observer: silent, signal }))
   if (!hub.env.get('VAULT_ADDR') && (await findRunning(hub.run)) === undefined) return []
@@ -22,7 +19,7 @@ export async function nodesOf(hub: OpenHub, signal: AbortSignal): Promise<NodeSt
 export const isRaft = (nodes: readonly NodeState[]): boolean => nodes.some(({ seal }) => seal?.storageType === 'raft')
 
 export function judgeNodes(nodes: readonly NodeState[]): { problems: Problem[]; isServing: boolean } {
-  // A server without Raft has no leader, so a missing leader is not a problem.
+  // A single server has no leader.
   const problems = problemsOfNodes(nodes).filter(({ code }) => code !== 'cluster-leader' || isRaft(nodes))
   const isServing =
     nodes.some(({ seal }) => seal?.sealed === false) && problems.every(({ code }) => code !== 'cluster-leader')
@@ -32,7 +29,7 @@ export function judgeNodes(nodes: readonly NodeState[]): { problems: Problem[]; 
 export async function checkSeal(hub: OpenHub, signal: AbortSignal): Promise<Checked> {
   const nodes = await nodesOf(hub, signal)
   const { problems, isServing } = judgeNodes(nodes)
-  const notes = nodes.length === 0 ? ['the embedded server is not running'] : problems.map(({ message }) => message)
+  const notes = nodes.length === 0 ? ['the embedded server does not run'] : problems.map(({ message }) => message)
   return {
     samples: [
       sample('plenum_vault_serving', isServing, {}, notes),
@@ -44,14 +41,12 @@ export async function checkSeal(hub: OpenHub, signal: AbortSignal): Promise<Chec
 
 export async function checkSync(url: string): Promise<Checked> {
   const health = await askSync(url)
-  if (health === undefined) return { gaps: [`no response from plenum sync at ${url}`] }
+  if (health === undefined) return { gaps: [`no plenum sync answers at ${url}`] }
   const { lagSeconds, problems, status } = health
   return {
     samples: [
       sample('plenum_sync_age_seconds', lagSeconds ?? Infinity),
-      sample('plenum_sync_problems', problems + Number(status !== 'ok'), {}, [
-        'run `plenum sync --status` for details',
-      ]),
+      sample('plenum_sync_problems', problems + Number(status !== 'ok'), {}, ['`plenum sync --status` says more']),
     ],
   }
 }

@@ -1,4 +1,4 @@
-/** The exports of `people` that other features use. */
+/** What other features use of `people`. */
 export { planShutOut } from './administrators.ts'
 export { planLinkRemoval } from './links.ts'
 export { personRemoval } from './people.ts'

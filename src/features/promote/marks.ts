@@ -1,7 +1,4 @@
-/**
- * Builds an entry's custom_metadata after a promotion by merging the target's metadata, the source's metadata and
- * Plenum's marks, in that order. Pure.
- */
+/** The custom_metadata of an entry after its promotion: the target's own, then the source's, then Plenum's marks. Pure. */
 import {
   type CustomMetadata,
   type Hub,
@@ -18,34 +15,30 @@ import { type Entry, isInSync, versionOf } from '../../core/entries/entry.ts'
 import { recordMark } from './record.ts'
 
 interface Marking {
-  /** The hub as configured for the target environment. */
+  /** The hub in the target. */
   readonly hub: Hub
   readonly from: string
-  /** The source entry. Undefined if nothing is copied from the source. */
+  /** Undefined when nothing comes from the source. */
   readonly source: Entry | undefined
   readonly target: Entry
 }
 
-/**
- * Returns the promoted entry's metadata. `present` is the target's current metadata, and `version` is its latest
- * version.
- */
+/** `present` is what the target has, and `version` its newest version. */
 export function promotedMarks(
   { hub, from, source, target }: Marking,
   present: CustomMetadata,
   version: number,
 ): CustomMetadata {
-  // Do not copy change records or the sync record, because they describe only the source Vault.
+  // Change records and the record of sync describe the source's own Vault.
   const carried = Object.entries(withoutRecords(source?.stored?.customMetadata ?? {})).filter(
     ([key]) => !key.startsWith('sync-') && ![WRITTEN_VERSION, PROMOTED, TIMER_DUE, LOGIN, PENDING_SET].includes(key),
   )
   const { [PROMOTED]: _, ...own } = present
-  // An entry created only from its declaration has no source, so it gets no promotion record.
+  // What was made from its declaration alone is the target's own, and gets no record.
   const record = source && recordMark(from, { source: versionOf(source), target: version, isOpen: false })
   const marks = { ...own, ...Object.fromEntries(carried), ...record }
   if (target.declared?.external === false)
     return mergeMarks(marks, entryMarks(hub, { entry: target.declared }), version)
-  // `WRITTEN_VERSION` allows an import or sync to overwrite the value, so it is not set for a value that a person
-  // wrote.
+  // This mark lets an import or sync overwrite the value, so one that a person wrote does not get it.
   return isInSync(source?.stored) ? { ...marks, [WRITTEN_VERSION]: String(version) } : marks
 }

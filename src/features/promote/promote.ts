@@ -1,6 +1,6 @@
 /**
- * Promotes entries from one environment to another: plans, asks for approval, writes and verifies. If the target is
- * missing the hub's mount, policies or roles, they are created first.
+ * Promotes entries from one environment to another: plans, asks, writes and reads back. A target that lacks the hub's
+ * mount, policies or roles gets them first.
  *
  * Invariant: the source is only read, nothing is deleted in the target, and values stay in memory.
  */
@@ -30,16 +30,16 @@ import { planEntry, type PlannedEntry, type PromotionStep } from './plan-entry.t
 import { addressOfEntry, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
 
 export interface PromoteOptions extends SideOptions {
-  /** The entries to promote, each as an id or as `variable:id`. Defaults to all entries. */
+  /** Ids, or `variable:id`. Default: all entries. */
   readonly ids?: readonly string[] | undefined
   readonly project?: string | undefined
-  /** Copies only the latest version of each entry. Default false. */
+  /** Only the newest version of each entry. Default false. */
   readonly newest?: boolean | undefined
-  /** Also overwrites values that were set directly in the target. Default false. */
+  /** Also replace values that the target has of its own. Default false. */
   readonly overwrite?: boolean | undefined
-  /** Returns the plan without executing it. Default false. */
+  /** Only make the plan. Default false. */
   readonly dryRun?: boolean | undefined
-  /** Asks the user to approve the plan. Called only if the plan would write something. */
+  /** Only called if something would be written. */
   readonly approve: (plan: PromotionPlan) => Promise<boolean>
 }
 
@@ -49,7 +49,7 @@ export interface PromotionPlan {
   readonly to: string
   /** The target's address. */
   readonly address: string
-  /** The changes that create the mount, auth method, policies and roles missing from the target. */
+  /** The mount, auth method, policies and roles that the target lacks. */
   readonly setUp: readonly Change[]
   readonly steps: readonly PromotionStep[]
 }
@@ -57,17 +57,14 @@ export interface PromotionPlan {
 export interface Promotion {
   readonly plan: PromotionPlan
   readonly status: 'unchanged' | 'planned' | 'declined' | 'done' | 'unfinished'
-  /** The entries that were written and verified, as `kind:id`. */
+  /** The entries that were written and read back, as `kind:id`. */
   readonly verified: readonly string[]
   readonly failed: readonly (Problem & { readonly address: string })[]
-  /** The number of entries that were not attempted because of an interruption or an outage. */
+  /** How many entries were not tried, after an interruption or an outage. */
   readonly left: number
 }
 
-/**
- * Promotes entries. `from` and `to` are the same hub, opened for two different environments.
- * @throws {CommandError | VaultError}
- */
+/** Both are the same hub, opened for two environments. @throws {CommandError | VaultError} */
 export async function promote(from: OpenHub, to: OpenHub, options: PromoteOptions): Promise<Promotion> {
   const { project, dryRun = false } = options
   if (project !== undefined) requireProject(to.hub, project)
@@ -109,8 +106,7 @@ async function between(from: Side, to: Side, options: PromoteOptions): Promise<P
   if (dryRun) return { ...nothing, status: 'planned' }
   if (!(await approve(plan))) return { ...nothing, status: 'declined' }
   await setUp(to, settings)
-  // Publish before copying the entries, because a retry that finds no entries left to copy returns without writing
-  // anything.
+  // This comes before the entries, because a second run that finds none due writes nothing.
   if (ids.length === 0) await publishHub(to.hub, { ...to, project })
   const result = await copyAll(work, from.environment, to)
   if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)
@@ -135,10 +131,10 @@ async function chosen(from: Side, to: Side, { ids = [], project }: PromoteOption
     unknown.id,
     known.map(({ id }) => id),
   )
-  throw new CommandError('entry-unknown', `entry ${visible(unknown.id)} not found in ${from.environment}`, {
+  throw new CommandError('entry-unknown', `there is no entry ${visible(unknown.id)} in ${from.environment}`, {
     hint:
       nearest === undefined
-        ? `run \`plenum list -e ${from.environment}\` to see the available entries`
+        ? `\`plenum list -e ${from.environment}\` shows what there is`
         : `did you mean ${visible(nearest)}?`,
   })
 }
@@ -147,7 +143,7 @@ function settingsOf(to: Side) {
   return { ...to, access: accessOf(to.hub, to.target), resolved: [] }
 }
 
-/** Plans only the creation of missing mounts, policies and roles. Updating existing ones is left to `plenum apply`. */
+/** Changing a policy or role that is there is the work of an apply. */
 async function planSetUp(to: Side): Promise<Plan> {
   const plan = await compareWithVault(to, { ...settingsOf(to), overwrite: false, partial: true })
   const mount = plan.blocked.find(({ kind }) => kind === 'mount')
@@ -163,16 +159,14 @@ async function setUp(to: Side, plan: Plan): Promise<void> {
   if (first !== undefined)
     throw new CommandError(
       'promotion-unfinished',
-      `no entries were promoted, because ${first.address} could not be created: ${first.text}`,
+      `no entry was promoted, because ${first.address} could not be made: ${first.text}`,
       {
-        hint: first.hint ?? 'run the command again',
+        hint: first.hint ?? 'run it again',
       },
     )
 }
 
-/**
- * Plans all entries in dependency order: an entry that references another entry's value is planned after that entry.
- */
+/** An entry is planned after those from which it copies a value. */
 async function planEntries(
   entries: readonly Entry[],
   from: Side,
@@ -199,7 +193,7 @@ async function planEntries(
   })
 }
 
-/** The error codes that affect only one entry. Any other error would also make the remaining entries fail. */
+/** The errors that are about one entry. After any other, the next entry would fail too. */
 const OF_ONE_ENTRY: readonly VaultError['code'][] = [
   'vault-denied',
   'vault-cas-mismatch',

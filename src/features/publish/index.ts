@@ -1,3 +1,3 @@
-/** The exports of `publish` that other features use. */
+/** What other features use of `publish`. */
 export { publishIndexes } from './publish.ts'
 export { planReads } from './reuse.ts'

@@ -1,7 +1,4 @@
-/**
- * Builds the sharing data of an index: whether an entry's copies are up to date, and which entries other projects share
- * with this project.
- */
+/** What an index says about sharing: whether an entry's copies are current, and what other projects share with this one. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
@@ -15,10 +12,8 @@ import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
 
 /**
- * Returns the paths of the entry's outdated copies, or undefined if the token cannot check a copy. Values are compared
- * only when the metadata is inconclusive, because an apply does not rewrite a copy if the original was rewritten with
- * the same value.
- * @throws {VaultError}
+ * Undefined if a copy may not be checked. Values are compared only where the metadata leaves a doubt: an apply does not
+ * write a copy again whose original was rewritten with the same value. @throws {VaultError}
  */
 export async function staleCopiesOf(
   session: Session,
@@ -53,11 +48,7 @@ async function haveSameValue({ client, mount, signal }: Session, ...paths: [stri
   return a?.kind === 'found' && b?.kind === 'found' && isSameData(a.data, b.data)
 }
 
-/**
- * Returns the rows for the entries shared with `project`, or undefined if there are none. Makes no requests for entries
- * that the survey did not see.
- * @throws {VaultError}
- */
+/** Undefined if nothing is shared with the project. It makes no request for what the survey has not seen. @throws {VaultError} */
 export async function sharedRowsOf(
   session: Session,
   survey: Survey,
@@ -72,7 +63,7 @@ export async function sharedRowsOf(
     const sharedBy = entry.project ?? ''
     if (row && !survey.stored.has(path)) return { ...row, sharedBy }
     const stored = survey.stored.get(path)
-    // The project may have its own entry at the copy's path, which does not count as shared.
+    // The project may have an entry of its own at the copy's path.
     const isShared = stored !== undefined && (path === declared?.path || isCopy(stored.customMetadata))
     const newest = isShared ? await newestOf(session, { ...entry, stored }, row?.newest) : undefined
     return { kind, id, path, sharedBy, newest, checkedAt: at }

@@ -1,7 +1,4 @@
-/**
- * Publishes the sections of `plenum status` that need the operator's login, so that a company-wide web UI can show
- * them.
- */
+/** Publishes the sections of `plenum status` that need the operator's login, for a web UI that serves a company. */
 import { sensitive } from '../../base/sensitive/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { mayPublish, REFRESH_MS } from '../../core/entry-index/index.ts'
@@ -25,12 +22,12 @@ export async function publishStatus(session: Session): Promise<void> {
   try {
     await writeSecret(client, mount, path, data, there.kind === 'absent' ? 0 : there.version, signal)
   } catch (error) {
-    // Ignore a check-and-set conflict, which means that another apply has just published the status.
+    // Another apply has just written it.
     if (!(error instanceof VaultError) || error.code !== 'vault-cas-mismatch') throw error
   }
 }
 
-/** Merges the new results into the stored sections. Returns undefined if there is nothing new to write. */
+/** Undefined if there is nothing new to write. */
 function mergeStatus(
   stored: readonly DatedSection[],
   checked: readonly StatusSection[],
@@ -43,16 +40,13 @@ function mergeStatus(
   return merged.every((one) => stored.includes(one)) ? undefined : merged
 }
 
-/**
- * Whether a previously checked section was skipped this time, for example by a pipeline with fewer permissions than the
- * operator. A section with a problem never counts as skipped.
- */
+/** A pipeline may check less than the operator. A problem that it finds is still published. */
 function knowsLess(now: StatusSection, before: StatusSection): boolean {
   return now.state === 'not-checked' && before.state !== 'not-checked'
 }
 
 function isCurrent(before: DatedSection, now: StatusSection, at: number): boolean {
-  // Ignore durations such as "5 minutes ago" in the comparison, because they change as time passes.
+  // Spans such as "5 minutes ago" change by themselves.
   const text = ({ summary, findings }: StatusSection): string =>
     JSON.stringify([summary, findings]).replaceAll(/less than a minute|\d+ (?:minute|hour|day)s?/g, '')
   return Math.abs(at - before.at) < REFRESH_MS && text(before) === text(now)

@@ -1,3 +1,3 @@
-/** The exports of `revoke` that other features use. */
+/** What other features use of `revoke`. */
 export { revocationSteps } from './again.ts'
 export { revokedNames } from './policies.ts'

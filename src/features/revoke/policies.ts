@@ -1,7 +1,4 @@
-/**
- * Reads the hub's current policies from Vault, to determine which revocations they contain and what they allowed
- * before.
- */
+/** The hub's policies as Vault has them now: what they allowed before any revocation, and which revocations they hold. */
 import { isMarkedPolicy, listHubPolicies } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { type Denial, denialsIn, isConfined, namePrefix, withoutDenials } from '../../hub/index.ts'
@@ -12,7 +9,7 @@ import { againAfterLostAnswer, listPolicies, readPolicy, writePolicy } from '../
 import type { Session } from '../../core/entries/find.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
 
-/** Policy texts by policy name. */
+/** From name to text. */
 export type Policies = ReadonlyMap<string, string>
 
 export async function readHubPolicies(session: Session): Promise<Policies> {
@@ -34,8 +31,8 @@ export function denialsOf(policies: Policies): (Denial & { readonly policy: stri
 }
 
 /**
- * Edits a policy. The text is read immediately before the write, because policies have no check-and-set and a
- * confirmation prompt may have been open for a long time. A missing policy is created only if `initial` is set.
+ * Policies have no check-and-set, and a question may have been open for long. So the text is read just before. A missing
+ * policy is created only if it has an `initial` text.
  */
 export function editPolicy(
   { client, signal }: Session,
@@ -50,12 +47,12 @@ export function editPolicy(
 }
 
 export interface Rights {
-  /** The paths of all rules, except templated ones. */
+  /** The paths of all rules, but for templates. */
   readonly patterns: readonly string[]
   may(capability: 'read' | 'update', path: string): boolean
 }
 
-/** Returns the permissions that a token with these policies would have if nothing were revoked. Pure. */
+/** What a token with all these policies could do if nothing were revoked. Pure. */
 export function rightsIn(texts: readonly string[]): Rights {
   const policies = texts.map((text, index) => parsePolicy(`policy-${index}`, withoutDenials(text)))
   const acl = compileAcl(policies, undefined, 0)
@@ -67,7 +64,7 @@ export function rightsIn(texts: readonly string[]): Rights {
   }
 }
 
-/** Returns the names of the active revocations. `finished` omits those that stopped before revoking all credentials. */
+/** The revocations in force. `finished` leaves out those that did not get to end all credentials. */
 export async function revokedNames(session: Session, which: 'all' | 'finished'): Promise<string[]> {
   const denials = denialsOf(await readHubPolicies(session))
   const unfinished = denials.flatMap(({ of, safeAt }) => (which === 'finished' && safeAt === undefined ? of : []))

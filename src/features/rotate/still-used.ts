@@ -1,4 +1,4 @@
-/** Reports why the old value cannot be retired yet. Missing information also counts as a reason. */
+/** Says why the old value cannot be retired yet. What is not known counts as a reason. */
 import { type AuditRecord, lossesOf, readAuditLogs, Timeline } from '../../core/audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -12,15 +12,12 @@ import type { OpenRotation } from './model/record.ts'
 interface Waiting {
   readonly open: OpenRotation
   readonly graceMs: number
-  /** When the old value was written to Vault, or 0 if unknown. */
+  /** When Vault got the old value, or 0. */
   readonly oldSince: number
   readonly sessions: () => Promise<number>
 }
 
-/**
- * Returns the reasons to wait, or an empty list if the old value can be retired. The audit log is checked last, because
- * it may be large.
- */
+/** Empty when it can. The log comes last, because it may be long. */
 export async function reasonsToWait(
   session: Session,
   { open, graceMs, oldSince, sessions }: Waiting,
@@ -29,7 +26,7 @@ export async function reasonsToWait(
   const waited = Math.max(0, Date.now() - open.since)
   if (waited >= afterMs) return []
   if (waited < graceMs)
-    return [`the grace period lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
+    return [`its time of grace lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
   const count = await sessions()
   if (count > 0) return [`the old user has ${plural(count, 'open session')}`]
   const { logs, writers } = await openAuditLogs(session, auditLog, session.signal)
@@ -47,10 +44,9 @@ export async function reasonsToWait(
     losses.push(...lossesOf([log], (await readAuditLogs([log], see, { signal: session.signal })).damaged))
   }
   if (writers.isActiveOnly) losses.push(...timeline.gaps(writers, oldSince).map(({ text }) => text))
-  if (losses.length > 0) return losses.map((loss) => `cannot determine which clients still use the old value: ${loss}`)
+  if (losses.length > 0) return losses.map((loss) => `its readers are not known: ${loss}`)
   const behind = !writers.isActiveOnly && writers.missing > 0 ? undefined : readers.behind()
   return behind?.map((reader) => `${visible(reader)} has not read the new value`) ?? [NO_LOG]
 }
 
-const NO_LOG =
-  'cannot determine which clients still use the old value without the current audit log of every node (--audit-log)'
+const NO_LOG = 'its readers are not known without the present audit log of each node (--audit-log)'

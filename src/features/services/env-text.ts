@@ -1,7 +1,4 @@
-/**
- * Formats variables for a shell, Compose or systemd so that each value is read back exactly. Each format needs its own
- * quoting. Pure.
- */
+/** Writes variables so that their reader gets each value back exactly. No quoting is right for two of them. Pure. */
 import { shellQuote } from '../../airflow/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -11,7 +8,7 @@ export type EnvFormat = 'shell' | 'compose' | 'systemd'
 
 export const ENV_HEAD = '# Written by plenum env. It holds secrets: never commit it.\n'
 
-/** Formats one variable as a line, for each format. The value must have passed `fitsFormat`. */
+/** The line for one variable, whose value has passed `fitsFormat`. */
 export const ENV_LINES: Readonly<Record<EnvFormat, (name: string, value: string) => string>> = {
   shell: (name, value) => `export ${name}=${shellQuote(value)}`,
   compose: (name, value) =>
@@ -28,13 +25,13 @@ export function fitsFormat(value: Sensitive<string>, format: EnvFormat): boolean
   return fitsVariable(value) && !(format === 'systemd' && NOT_FOR_SYSTEMD.test(value.reveal()))
 }
 
-/** @throws {CommandError} if a value cannot be represented exactly in the format */
+/** @throws {CommandError} for a value that would not arrive as it is */
 export function envText(variables: readonly Variable[], format: EnvFormat): Sensitive<string> {
   const unfit = variables.find(({ value }) => !fitsFormat(value, format))
   if (unfit !== undefined)
     throw new CommandError(
       'variable-unfit',
-      `${label(unfit)} is larger than 64 KiB, or contains a NUL byte or another character that ${format} does not support`,
+      `${label(unfit)} is over 64 KiB, or has a zero byte or another character that ${format} refuses`,
       { hint: 'use `plenum exec`, or choose other secrets with --secret' },
     )
   return sensitive(

@@ -1,7 +1,4 @@
-/**
- * Finds a service's credential folder. The plenum.yaml parser is slow to load, so it is only loaded if the hub's files
- * have changed.
- */
+/** Finds a service's credential folder. Loading the parser of plenum.yaml is slow, so that happens only after a change. */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readServiceFile, SERVICE_FILE } from '../../vault/service-folder.ts'
@@ -15,20 +12,19 @@ import { type FoundService, inFolder } from './service.ts'
 
 export interface ServiceChoice extends HubOptions {
   readonly project?: string | undefined
-  /** A credential folder to use instead of a hub, environment and project. */
+  /** A credential folder, in place of hub, environment and project. */
   readonly credentials?: string | undefined
-  /** The embedded server's current address, which may differ from the one in the credential folder. */
+  /** Where the embedded server listens, if that may not be the address in the credential folder. */
   readonly address?: string | undefined
-  /** The names of the secrets to use. Default: all of the project's secrets. */
+  /** Default: all of the project. */
   readonly secret?: readonly string[] | undefined
-  /** A prefix for every variable name. */
+  /** Stands before the name of each variable. */
   readonly prefix?: string | undefined
 }
 
 export async function findService(choice: ServiceChoice, observer: Observer): Promise<FoundService> {
   if (choice.credentials) return inFolder(choice.credentials, processEnvOf(choice))
-  // Ignore the shell's VAULT_ADDR: it may point to another Vault, which must not receive this environment's
-  // credentials.
+  // An operator's shell may point at another Vault, which must not get this environment's credentials.
   const env = { ...processEnvOf(choice), VAULT_ADDR: choice.address, VAULT_NAMESPACE: undefined }
   const current = currentFolder(choice)
   if (current !== undefined) return inFolder(current, env)

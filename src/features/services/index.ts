@@ -1,2 +1,2 @@
-/** The parts of `plenum exec` and `plenum env` that other features use. */
+/** What other features use of `plenum exec` and `plenum env`. */
 export { ENV_LINES, type EnvFormat, fitsFormat } from './env-text.ts'

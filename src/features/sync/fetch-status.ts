@@ -1,10 +1,10 @@
-/** Fetches the health status of a running sync. */
+/** Asks a running sync how it does. */
 import type { Health } from './model/index.ts'
 
-/** How long to wait for the response, in ms. */
+/** How long to wait for the answer, in ms. */
 const TIMEOUT_MS = 10_000
 
-/** Returns the health of the sync at `url`, or undefined if there is no response or it comes from another program. */
+/** Undefined if nothing answers there, or another program does. */
 export async function askSync(url: string): Promise<Health | undefined> {
   try {
     const answer = await fetch(`${url}/healthz`, { redirect: 'error', signal: AbortSignal.timeout(TIMEOUT_MS) })

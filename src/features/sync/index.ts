@@ -1,2 +1,2 @@
-/** The parts of `sync` that other features use. */
+/** What other features use of `sync`. */
 export { askSync } from './fetch-status.ts'

@@ -10,8 +10,8 @@ export interface SyncOptions extends ProjectOptions, DatabaseOptions {
   readonly except?: readonly string[]
   readonly withDefaults?: boolean
   readonly openTeams?: boolean
-  /** The ID of a blocked bulk deletion that should be applied to Vault. */
+  /** The name of a set of deletions that sync has stopped at, and that is to be carried out. */
   readonly deleteGone?: string
-  /** The ID of a blocked bulk deletion whose entries should stay in Vault. */
+  /** The name of a set of deletions that sync has stopped at, and whose objects are to stay in Vault. */
   readonly keepGone?: string
 }

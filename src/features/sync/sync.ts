@@ -1,5 +1,5 @@
 /**
- * Keeps Vault up to date with Airflow's database, either in a single pass (`syncOnce`) or continuously until stopped
+ * Keeps Vault up to date with Airflow's database: in a single pass (`syncOnce`), or pass after pass until it is stopped
  * (`followDatabase`).
  */
 import {
@@ -24,7 +24,7 @@ import { checkNamespace } from '../../core/runtime/ignored-namespace.ts'
 
 export interface SyncCall extends OperationOptions {
   readonly options: SyncOptions & HubOptions
-  /** Called with the outcome of each entry in each pass. */
+  /** Called for each object in each pass, with what was done about it. */
   readonly onOutcome: (address: string, outcome: Outcome) => void
   readonly onEvent: (event: SyncEvent) => void
 }
@@ -34,7 +34,7 @@ export interface OnePass {
   readonly outcomes: readonly (readonly [address: string, Outcome])[]
 }
 
-/** Runs a single full pass. Writes nothing if `options.dryRun` is set. */
+/** With `dryRun` in the options nothing is written. */
 export async function syncOnce(
   hub: OpenHub,
   call: SyncCall & { readonly port?: number | undefined },
@@ -52,8 +52,8 @@ export async function syncOnce(
       const session = openSession(hub, call, { source, client, onNotify: () => undefined })
       try {
         const started = Date.now()
-        // If a response from Vault is lost, retrying is safe: the new pass compares again and continues where the first
-        // one stopped.
+        // If an answer of Vault is lost, another pass is safe: it compares again, and continues where the first one
+        // ended.
         const result = await againAfterLostAnswer(() => session.full())
         onEvent({ kind: 'pass', result, durationMs: Date.now() - started })
         return { result, outcomes: [...session.outcomes()] }
@@ -64,14 +64,14 @@ export async function syncOnce(
   })
 }
 
-/** Returns whether the pass left nothing that needs the user's attention or another pass. */
+/** Whether the pass has left nothing for a person, or for another pass. */
 export function isInStep({ result: { findings = [] }, outcomes }: OnePass): boolean {
   const isWaiting = outcomes.some(([, outcome]) => isUpstreamFailure(outcome) || outcome.kind === 'raced')
   return !isWaiting && findings.every(({ severity }) => severity !== 'error')
 }
 
 export interface Following {
-  /** The database's location, without credentials. */
+  /** Where the database is, without credentials. */
   readonly from: string
   /** The address of Vault. */
   readonly to: string
@@ -79,18 +79,17 @@ export interface Following {
 }
 
 export interface FollowCall extends SyncCall {
-  /** The interval between passes, in ms. */
+  /** Between two passes, in ms. */
   readonly intervalMs: number
-  /** The interval between full passes, in ms. Default: ten minutes, or one minute with `bothWays`. */
+  /** Between two passes that compare all objects, in ms. Default: ten minutes, or one minute with `bothWays`. */
   readonly fullEveryMs?: number | undefined
   /**
-   * Called after the first attempt to connect to the database and Vault. Returns a cleanup function that is called when
-   * sync stops.
+   * Called after the first attempt to reach the database and Vault. The function that it returns is called at the end.
    */
   readonly onStart: (following: Following) => Promise<() => Promise<void>>
 }
 
-/** Syncs continuously until `signal` aborts. Rejects only with errors that retrying cannot fix. */
+/** Resolves when `signal` aborts. Fails with an error that waiting cannot resolve. */
 export async function followDatabase(hub: OpenHub, call: FollowCall): Promise<void> {
   const { options, intervalMs, onStart, onEvent, signal } = call
   const { fullEveryMs = options.bothWays === true ? 60_000 : 600_000 } = call
@@ -143,27 +142,27 @@ function openSession(hub: OpenHub, { options, onOutcome, observer, signal }: Syn
     onOutcome,
     observer,
     onHubProblem: (error) =>
-      warn(observer, `cannot load plenum.yaml, continuing with the last valid version: ${error.message}`),
+      warn(observer, `plenum.yaml cannot be used, so its last good version still applies: ${error.message}`),
     signal,
   })
 }
 
 /**
- * Tries to connect to the database and Vault before the first pass, so that permanent errors such as a wrong key fail
- * early. Temporary errors are ignored.
+ * Tries to open both sides. Throws an error that waiting cannot resolve, such as a wrong key, before the first pass
+ * begins.
  */
 async function requirePossible(signal: AbortSignal, open: () => Promise<void>): Promise<void> {
   try {
     await open()
   } catch (error) {
-    // Being stopped while connecting to the database or Vault is not an error.
+    // Sync was stopped while it waited for one of the two sides. That is no error.
     if (signal.aborted) return
     const outage = outageOf(error)
     if (outage === undefined || !PASSING.has(outage.code)) throw error
   }
 }
 
-/** Codes of errors that may be temporary. */
+/** Errors that may go away by themselves. */
 const PASSING: ReadonlySet<string> = new Set([
   'import-database-refused',
   'import-database-host',

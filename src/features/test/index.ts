@@ -1,2 +1,2 @@
-/** The parts of `plenum test` that other features use. */
+/** What other features use of `plenum test`. */
 export { testConnections } from './test-connections.ts'

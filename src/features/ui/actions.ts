@@ -1,7 +1,4 @@
-/**
- * Actions that a local `plenum ui` runs for the web UI because a browser cannot. `local.ts` decides who may request
- * them and which token they run with.
- */
+/** What a local `plenum ui` does for the web UI because a browser cannot. `local.ts` decides who may ask, and as whom. */
 import { z } from 'zod'
 import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -13,7 +10,7 @@ import { declaredProjects } from './declared.ts'
 
 type Work<Response> = (hub: OpenHub, signal: AbortSignal) => Promise<Response>
 
-/** Validates a request and returns the work to run, or undefined if the request is invalid. */
+/** Returns undefined for a request that is not valid. */
 type Action<Response> = (request: unknown) => Work<Response> | undefined
 
 function action<Request, Response>(
@@ -39,10 +36,10 @@ const DECLARATIONS = z.strictObject({
 
 const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name]['response']> } = {
   test: action(z.strictObject({ path: z.string() }), ({ path }) => async (hub, signal) => {
-    // Airflow's hooks are disabled because they would run this machine's Python and log in with Airflow's own role.
+    // Airflow's hooks would run this machine's Python, and log in with Airflow's own role.
     const options = { path, python: false, timeoutMs: CONNECT_TIMEOUT_MS, observer: silent, signal } as const
     const [result] = (await testConnections(hub, options)).results
-    if (result === undefined) throw new RangeError('expected one result when testing a connection by path')
+    if (result === undefined) throw new RangeError('a test by path has one result')
     return result
   }),
   status: action(

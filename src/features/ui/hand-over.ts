@@ -1,13 +1,12 @@
 /**
- * Signs the user who ran `plenum ui` in to the web UI. Each environment's Vault wraps a token, and the wrapping tokens
- * go in the fragment of a single-use link that is valid for one minute:
+ * Signs the person who ran `plenum ui` in to the web UI. Each environment's Vault wraps a token, and the wrapping tokens
+ * are in the fragment of a link that works once, for a minute:
  *
- *   /ui/sign-in[?env=<selected>]#wrap=<for the selected environment>[&wrap.<other>=…]
+ *   /ui/sign-in[?env=<chosen>]#wrap=<for the chosen one>[&wrap.<other>=…]
  *
- * The browser is opened on a private file that redirects to the link, because every user of the machine can read
- * command lines.
+ * The browser is given a private file that redirects there, because every user of the machine can read command lines.
  *
- * Invariant: Plenum never logs in to a remote environment that was not selected with `-e`.
+ * Invariant: no login is made to a remote environment that `-e` did not name.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -25,7 +24,7 @@ const VALID_SECONDS = 60
 
 export interface HandOver {
   readonly link: Sensitive<string>
-  /** An HTML file with mode 0600 that redirects to the link. The file is removed when the link expires. */
+  /** An HTML file of mode 0600 that redirects to the link. It is removed when the link has expired. */
   readonly file: string
   /** The environments that the link signs in to. */
   readonly environments: readonly string[]
@@ -44,19 +43,14 @@ export interface HandOverTarget {
   readonly folder?: string
 }
 
-/**
- * Returns the Vaults to sign in to: the selected environment first, then the embedded environments that have a store.
- */
+/** The chosen environment first, then the embedded ones that have a store. */
 export function vaultsToSignIn(vaults: Vaults, chosen: string): EnvironmentVault[] {
   const all = [...vaults.values()]
   const isChosen = ({ hub }: EnvironmentVault): boolean => hub.environment === chosen
   return [...all.filter(isChosen), ...all.filter((one) => !isChosen(one) && one.describe().store === 'exists')]
 }
 
-/**
- * Creates the sign-in link. Skips an environment with a warning if its login fails, and returns undefined if all logins
- * fail.
- */
+/** An environment that fails is left out with a warning. Undefined if none is left. */
 export async function handOver(
   vaults: Vaults,
   chosen: string,

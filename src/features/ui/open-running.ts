@@ -9,15 +9,12 @@ import { findInstance } from './instances.ts'
 export interface RunningUi {
   readonly pid: number
   readonly address: string
-  /** The URL of the sign-in screen for the selected environment. */
+  /** The sign-in screen of the chosen environment. */
   readonly signIn: string
   readonly handOver: HandOver | undefined
 }
 
-/**
- * Finds a running `plenum ui` and creates a sign-in link for it. Returns undefined if no instance matches the options.
- * @throws {CommandError}
- */
+/** Undefined if none runs that fits the options. @throws {CommandError} */
 export async function openRunning(
   hub: OpenHub,
   options: PlaceOptions & OperationOptions,
@@ -28,7 +25,7 @@ export async function openRunning(
   try {
     const found = await findInstance(hub, vaults, options)
     if (found === undefined) return undefined
-    // If the environment was never started, fail with the same error as a newly started `plenum ui`.
+    // Fails as the first `plenum ui` would, if the environment was never started.
     await vaults.get(environment)?.use(async () => undefined)
     const { pid, origin: address } = found
     return {

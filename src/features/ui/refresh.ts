@@ -1,6 +1,6 @@
 /**
- * Republishes the indexes of the embedded environments, so that the web UI shows DAG usage for the current files. The
- * work runs in a worker thread because parsing DAG code would block the server's requests.
+ * Publishes the indexes of the embedded environments again, so that the web UI shows the DAG usage of the files as they
+ * are now. Parsing DAG code would block the server's requests, so it runs in a thread.
  */
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
@@ -12,10 +12,7 @@ import { vaultsToSignIn } from './hand-over.ts'
 import { withLogin, withoutConsent } from './login.ts'
 import type { RefreshJob } from './refresh-thread.ts'
 
-/**
- * Refreshes the index of each embedded environment. A failure is only a warning, because the web UI shows how old its
- * data is.
- */
+/** A failure only warns: the web UI shows the age of what it has. */
 export async function refreshIndexes(
   vaults: Vaults,
   chosen: string,
@@ -35,11 +32,11 @@ export async function refreshIndexes(
       )
       .catch((error: unknown) => describeFailure(error).problems[0]?.message)
     if (signal.aborted) return
-    if (problem !== undefined) warn(observer, `could not refresh DAG usage in ${environment}: ${problem}`)
+    if (problem !== undefined) warn(observer, `DAG usage in ${environment} was not refreshed: ${problem}`)
   }
 }
 
-/** Runs the job in a worker thread. Returns the error message, or undefined on success. */
+/** Returns what went wrong, if anything. */
 async function inThread(workerData: RefreshJob, signal: AbortSignal): Promise<string | undefined> {
   const thread = new Worker(new URL('./refresh-thread.js', import.meta.url), { workerData, execArgv: [] })
   try {

@@ -1,12 +1,9 @@
-/** Filters out sample definitions that Airflow never loads. Pure. */
+/** Leaves out definitions that never reach Airflow. Pure. */
 import { resolve } from 'node:path'
 import { isSampleFile } from '../../hub/index.ts'
 import { type Definition, type Facts, isSample } from '../doctor/index.ts'
 
-/**
- * Drops sample definitions, unless Compose or the hub's `env_files` load their file. The paths in `facts` are relative
- * to `folder`.
- */
+/** A sample counts only if compose or the hub's `env_files` load it. The paths in `facts` are relative to `folder`. */
 export function withoutSamples(
   { definitions, services }: Pick<Facts, 'definitions' | 'services'>,
   folder: string,

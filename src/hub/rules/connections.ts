@@ -1,4 +1,4 @@
-/** Checks that each connection has a type or a URI, and that external connections declare no fields. */
+/** Rule: a connection has a type or a URI, and an external connection has no other keys. */
 import { normalizeConnType, normalizedTypeText } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { EXTERNAL_WITH_FIELDS } from '../explain.ts'
@@ -11,8 +11,7 @@ import type { RuleContext } from './rule.ts'
 export function checkConnections({ draft, document, findings }: RuleContext): void {
   for (const { entry, path, fields } of draft.entries) {
     if (entry.kind !== 'connection') continue
-    // Check the file rather than the draft. The draft omits fields of the wrong type, which already have their own
-    // error.
+    // This looks at the file, not at the draft, which lacks fields of the wrong type: they have their own message.
     const has = (key: string): boolean => document.has([...path, key])
     if (entry.external) {
       if (KNOWN_KEYS.connection.some((key) => key !== 'external' && key !== 'rotate' && !(key in SHARING) && has(key)))
@@ -27,24 +26,24 @@ export function checkConnections({ draft, document, findings }: RuleContext): vo
         isMisspelt(key, 'connection', valueAt(document.plain ?? null, path)),
       )
     ) {
-      const hint = 'add a uri, or a type such as  conn_type: http  (use generic if no other type fits)'
-      findings.error({ path, on: 'key' }, { code: 'hub-missing-key', text: 'missing required key conn_type', hint })
+      const hint = 'for example  conn_type: http   (generic, when no type fits); or a uri'
+      findings.error({ path, on: 'key' }, { code: 'hub-missing-key', text: 'conn_type is missing', hint })
     }
     const type = fields.find(({ name }) => name === 'conn_type')
     if (type !== undefined) checkType(type.path, type.literal)
   }
 
-  /** Treats an empty string as missing. */
+  /** An empty text counts as not given. */
   function isNone(value: Json | undefined): boolean {
     return value === undefined || value === ''
   }
 
   function checkType(path: readonly (string | number)[], written: unknown): void {
     if (typeof written !== 'string' || normalizeConnType(written) === written) return
-    const text = 'Airflow uses a different name for this connection type'
+    const text = 'Airflow knows this connection type under another name'
     findings.warning(
       { path, on: 'value' },
-      { code: 'hub-conn-type', text, hint: `use ${normalizedTypeText(written)}, which is the name that is stored` },
+      { code: 'hub-conn-type', text, hint: `${normalizedTypeText(written)} is stored; write that` },
     )
   }
 }

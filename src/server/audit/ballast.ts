@@ -1,48 +1,45 @@
 /**
- * The ballast is a file that reserves space on an audit log's disk. When the disk fills up, the file shrinks piece by
- * piece, so that audit entries can still be written while the operator frees space.
+ * Ballast: room on the disk of an audit log that is taken beforehand, by a file, and given up piece by piece when the
+ * disk is full, so that entries still find room while somebody makes more.
  *
- * Invariants: only the space that an entry needs is released, so another process that is filling the disk cannot take
- * the whole reserve at once. The file grows only if at least its full size would remain free, so it never causes a
- * shortage itself. If its path is occupied by anything other than this user's own file, that path is not modified.
+ * Invariants: only what an entry needs is given up, so whoever else fills the disk does not get the reserve at once. The
+ * file grows only where as much again stays free: it never causes the shortage that it is for. What lies at its path and
+ * is not a file of this user's is left alone.
  */
 import { closeSync, constants, ftruncateSync, lstatSync, openSync, rmSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** The name of the ballast file. No audit log may use this name. */
+/** No audit log may have this name. */
 export const BALLAST_NAME = '.plenum-audit-reserve'
 
-/** The number of bytes reserved or released in one step. */
+/** Bytes that are taken, and given up, at once. */
 export const BALLAST_PIECE: number = 256 * 1024
 
 export interface BallastFile {
-  /** Returns the disk space that the file uses, in bytes. @throws if something else occupies its path. */
+  /** Bytes of the disk that it takes. @throws when something else has its path. */
   size(): number
-  /** Grows the file by `bytes`. */
+  /** Takes that many more. */
   append(bytes: number): Promise<void>
-  /** Syncs the file to disk. */
+  /** On the disk for good. */
   flush(): Promise<void>
   truncate(size: number): void
   remove(): void
 }
 
 export interface Ballast {
-  /** Returns the number of bytes currently reserved. */
+  /** Bytes that it takes now. */
   held(): number
-  /** Releases one piece. Returns false if nothing is left to release. */
+  /** Gives up a piece. False: there is none left. */
   release(): boolean
-  /**
-   * Grows to the full size if `free`, the free disk space in bytes, is sufficient. Returns true only if this call
-   * completed the reserve.
-   */
+  /** Takes what is missing, where `free` bytes of the disk allow it. True once it has all, and had not before. */
   grow(free: number): Promise<boolean>
-  /** Stops growing, without deleting the file. */
+  /** Stops growing. The file stays. */
   close(): void
   remove(): void
 }
 
-/** Creates a ballast that reserves `bytes`, rounded down to whole pieces. */
+/** `bytes`: what it is to take, rounded down to whole pieces. */
 export function createBallast(file: BallastFile, bytes: number): Ballast {
   const wanted = bytes - (bytes % BALLAST_PIECE)
   let growing = false
@@ -58,7 +55,7 @@ export function createBallast(file: BallastFile, bytes: number): Ballast {
   return {
     held: () => file.size(),
     release() {
-      // The disk is full, so stop any growth in progress.
+      // Whoever is short of room takes none.
       growing = false
       const size = file.size()
       if (size === 0) return false
@@ -67,7 +64,7 @@ export function createBallast(file: BallastFile, bytes: number): Ballast {
     },
     async grow(free) {
       const missing = wanted - file.size()
-      // The file is larger than the configured size, so shrink it.
+      // A smaller one is wanted than last time.
       if (missing < 0) file.truncate(wanted)
       if (growing || closed || missing <= 0 || free < missing + bytes) return false
       growing = true
@@ -87,28 +84,22 @@ export function createBallast(file: BallastFile, bytes: number): Ballast {
   }
 }
 
-/** Do not follow symlinks: a link at the ballast's path would cause another file to be truncated. */
+/** Not following: a link there would have another file emptied. */
 const FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW
 const UNIT = 512
 
-/**
- * Returns the ballast file in `folder`. It is filled with bytes from `random`, so that the file system cannot compress
- * it.
- */
+/** In a folder of the disk. `random` fills it with what no file system can make smaller. */
 export function ballastFile(folder: string, random: (bytes: number) => Buffer): BallastFile {
   const path = join(folder, BALLAST_NAME)
 
-  /**
-   * Returns the bytes that the file uses on disk, which is less than its length if it is sparse. Returns undefined if
-   * it does not exist.
-   */
+  /** Bytes of the disk; fewer than its length where a copy has holes. */
   function taken(): number | undefined {
     const found = lstatSync(path, { throwIfNoEntry: false })
     if (found === undefined) return undefined
     const user = process.getuid?.()
-    // Reject a file with another hard link, because it might be someone's log.
+    // A file with a second name may be somebody's log.
     if (!found.isFile() || found.nlink > 1 || (user !== undefined && found.uid !== user))
-      throw new Error(`${path} must be a regular file owned by this user, with no other hard links: remove it`)
+      throw new Error(`${path} is no file of this user alone: remove it`)
     return Math.min(found.size, found.blocks * UNIT)
   }
 

@@ -1,9 +1,8 @@
 /**
- * The audit broker sends every audit entry to every device. A request proceeds if at least one device has stored the
- * entry.
+ * The audit broker: every device gets every entry; a request goes on when at least one has stored it.
  *
- * Invariant: when a device is enabled, no request is executed before its request entry is stored, and no response is
- * sent before its response entry is stored. With no device, auditing is off and all requests proceed, as in Vault.
+ * Invariant: with a device enabled, nothing is done before its request entry is stored, and nothing is answered before
+ * its response entry is (S44). With none, there is no audit and everything is allowed, as in Vault.
  */
 import { Durations, type DurationSummary } from '../logical/durations.ts'
 import { LogicalError } from '../logical/index.ts'
@@ -11,10 +10,10 @@ import { type AuditedRequest, type AuditedResponse, createEntries, type Entries,
 import { createHasher, type Hasher } from './hash.ts'
 import { type AuditSink, type DiskRoom, reasonOf } from './line-sink.ts'
 
-/** A change in the state of an audit device. `error` is the error that the device raised. */
+/** Of devices; an `error` is one of the device. */
 export type AuditEvent =
   | { readonly kind: 'audit-failed'; readonly path: string; readonly error: unknown }
-  /** The device accepts entries again after a failure. */
+  /** It takes entries again. */
   | { readonly kind: 'audit-recovered'; readonly path: string; readonly refused: number }
   | { readonly kind: 'audit-reopened'; readonly path: string }
 
@@ -25,14 +24,14 @@ interface Device {
   stored: number
   refused: number
   lastFailure: AuditFailure | undefined
-  /** The number of entries that the device failed to store since its last successful write. */
+  /** What it did not take since it last took one. */
   missed: number
   failingSince: number | undefined
 }
 
-/** The request, and optionally the response, that one write records. */
+/** What the next line or lines are of. */
 interface Stored {
-  /** The number of audit entries in the write. */
+  /** Of entries. */
   readonly count: 1 | 2
   readonly request: AuditedRequest
   readonly response?: AuditedResponse
@@ -44,19 +43,19 @@ export interface AuditFailure {
   readonly time: number
 }
 
-/** A device's statistics since the server was unsealed. */
+/** How a device does since the server was unsealed. */
 export interface AuditDeviceStatus {
-  /** The device's path, with a trailing slash as in `sys/audit`. */
+  /** With trailing slash, as in `sys/audit`. */
   readonly path: string
-  /** The number of entries that the device stored. */
+  /** Entries it took. */
   readonly stored: number
-  /** The number of entries that the device failed to store. */
+  /** Entries it did not take. */
   readonly refused: number
-  /** The most recent failure. Stays set after the device recovers. */
+  /** Also of a device that takes entries again. */
   readonly lastFailure: AuditFailure | undefined
-  /** When the current outage began, in Unix milliseconds. `undefined` while the device is healthy. */
+  /** Unix milliseconds; `undefined` while it takes entries. */
   readonly failingSince: number | undefined
-  /** The space on the disk that the device writes to. `undefined` if it does not write to a disk. */
+  /** Of the disk that it writes to; `undefined` for a device that has none. */
   readonly disk: DiskRoom | undefined
 }
 
@@ -69,8 +68,8 @@ export class AuditBroker {
   readonly #responseTimes = new Durations()
 
   /**
-   * `report` is called whenever a device fails to store an entry or cannot be opened, even if another device succeeded.
-   * `now` returns Unix milliseconds, and `elapsed` returns milliseconds from a monotonic clock.
+   * `report` is told of each device that did not take an entry, or could not be opened, also when another one did.
+   * `now` in Unix milliseconds; `elapsed` in ms of a clock that never goes back.
    */
   constructor(report: (event: AuditEvent) => void, now: () => number, elapsed: () => number) {
     this.#report = report
@@ -97,10 +96,7 @@ export class AuditBroker {
     })
   }
 
-  /**
-   * Adds a placeholder for a device that cannot be created. It rejects every entry but counts as enabled, so a server
-   * with no working device rejects requests.
-   */
+  /** A device that cannot be made: it takes no entry, and counts, so that a server with no other refuses requests. */
   addRefusing(name: string, error: Error): void {
     const sink: AuditSink = {
       write: () => Promise.reject(error),
@@ -123,13 +119,13 @@ export class AuditBroker {
     return this.#devices.has(name)
   }
 
-  /** Writes a test entry to verify that a new device works. @throws the device's error. */
+  /** Writes the entry that shows a new device works. @throws what the device throws. */
   async test(name: string): Promise<void> {
     const device = this.#devices.get(name)
     await device?.sink.write(device.entries.test(this.#now()))
   }
 
-  /** Reopens every device's output (on SIGHUP). A failure is reported and does not affect the other devices. */
+  /** Every device opens anew what it writes to (SIGHUP). One that cannot is reported, and the others go on. */
   reopen(): void {
     for (const [name, device] of this.#devices) {
       try {
@@ -141,10 +137,7 @@ export class AuditBroker {
     }
   }
 
-  /**
-   * Records that an enabled device could not be opened. The device stays enabled, and every write tries to open it
-   * again.
-   */
+  /** A device that is in the table and cannot be opened: it stays, and every line tries again. */
   failed(name: string, error: unknown): void {
     const device = this.#devices.get(name)
     if (device !== undefined) this.#fail(name, device, error)
@@ -161,31 +154,30 @@ export class AuditBroker {
     }))
   }
 
-  /** Returns how long it took to store entries, across all devices. */
+  /** How long entries took to be stored, on all devices. */
   times(): { readonly requests: DurationSummary; readonly responses: DurationSummary } {
     const now = this.#elapsed()
     return { requests: this.#requestTimes.summary(now), responses: this.#responseTimes.summary(now) }
   }
 
-  /** Hashes `input` with a device's salt, for `sys/audit-hash`. Returns `undefined` if the device does not exist. */
+  /** For `sys/audit-hash`. `undefined` when there is no such device. */
   hash(name: string, input: string): string | undefined {
     return this.#devices.get(name)?.hasher.text(input)
   }
 
-  /** Stores a request entry. @throws {LogicalError} `internal`, if no device stored it. */
+  /** @throws {LogicalError} `internal`, when no device took it. */
   request(request: AuditedRequest, error: string | undefined): Promise<void> {
     return this.#store({ count: 1, request }, ({ entries }) => entries.request(request, error))
   }
 
-  /** Stores a response entry. @throws {LogicalError} `internal`, if no device stored it. */
+  /** @throws {LogicalError} `internal`, when no device took it. */
   response(request: AuditedRequest, response: AuditedResponse, error: string | undefined): Promise<void> {
     return this.#store({ count: 1, request, response }, ({ entries }) => entries.response(request, response, error))
   }
 
   /**
-   * Stores the request and response entries in one write, for a request without side effects. The response must still
-   * wait for the write.
-   * @throws {LogicalError} `internal`, if no device stored them.
+   * Both entries of a request that has no effect, in one write. The answer waits for it as for two.
+   * @throws {LogicalError} `internal`, when no device took them.
    */
   exchange(
     request: AuditedRequest,
@@ -212,7 +204,7 @@ export class AuditBroker {
     if (!stored.includes(true)) throw new LogicalError('internal', 'internal error', 'wrapped')
   }
 
-  /** Records the duration of a write. If it contained two entries, the full duration counts for each. */
+  /** Two entries in one write took as long each. */
   #noteTime({ count, response }: Stored, began: number): void {
     const ended = this.#elapsed()
     if (count === 2 || response === undefined) this.#requestTimes.note(ended - began, ended)

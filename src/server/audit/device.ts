@@ -1,7 +1,4 @@
-/**
- * Creates an audit device from its settings. The device is opened later: by `reopen`, which detects failures early, or
- * by the first write.
- */
+/** From settings to a device. Nothing is opened yet: `reopen` does it where that can fail early, otherwise the first line. */
 import { dirname } from 'node:path'
 import type { DeviceTarget } from './device-settings.ts'
 import type { DiskReserves } from './disk-reserve.ts'
@@ -11,17 +8,14 @@ import { createSocketDevice } from './socket-device.ts'
 import { createDiscardDevice, createStdoutDevice, type WriteText } from './special-files.ts'
 import { createSyslogDevice } from './syslog-device.ts'
 
-/** The resources that the server provides to its audit devices. */
+/** What the server that a device runs in gives it. */
 export interface DeviceSurroundings {
-  /**
-   * Writes to standard output. `undefined` if stdout is used for something else, in which case a stdout device cannot
-   * be enabled.
-   */
+  /** Standard output. `undefined` where it belongs to someone else: the device cannot be enabled. */
   readonly stdout: WriteText | undefined
   readonly reserves: DiskReserves
 }
 
-/** Creates the device for `target`. @throws {AuditWriteError} if this server cannot provide such a device. */
+/** @throws {AuditWriteError} when there can be no such device here. */
 export function createDevice(target: DeviceTarget, { stdout, reserves }: DeviceSurroundings): AuditSink {
   switch (target.kind) {
     case 'file':
@@ -32,9 +26,7 @@ export function createDevice(target: DeviceTarget, { stdout, reserves }: DeviceS
       })
     case 'stdout':
       if (stdout === undefined)
-        throw new AuditWriteError(
-          'cannot write the audit log to stdout: this server uses its standard output for something else',
-        )
+        throw new AuditWriteError('the standard output of this server is used for something else')
       return createStdoutDevice(stdout)
     case 'discard':
       return createDiscardDevice()

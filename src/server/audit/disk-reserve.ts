@@ -1,50 +1,46 @@
 /**
- * Monitors the free disk space in each folder that has audit logs. A full disk makes the server reject every request,
- * so it warns early: once when free space falls below the reserve, and once when it recovers. If the reserve is held in
- * a ballast file (`ballast.ts`), a full disk releases that space for new entries and reports an error to the operator.
+ * The room that is to stay free on the disk of audit logs, folder by folder. A full disk refuses every request, so it is
+ * told before: once when the room falls below the reserve, and once when it is back. Where the server holds the reserve in
+ * a file (`ballast.ts`), that gives way to entries once the disk is full, and whoever runs the server is told loudly.
  *
- * Entries are written until the disk is completely full, because rejecting them earlier would cause the very outage
- * that the warning is meant to prevent.
+ * Entries are written to the last byte, because a refusal before that would be the outage it warns of.
  */
 import { freeBytes } from '../storage/index.ts'
 import { type Ballast, BALLAST_NAME, ballastFile, createBallast } from './ballast.ts'
 import { type DiskRoom, reasonOf } from './line-sink.ts'
 
-/** A message for the server's operator. */
+/** Something that whoever runs the server must know, in words. */
 export interface Notice {
   readonly severity: 'info' | 'warn' | 'error'
   readonly text: string
 }
 
 export interface DiskReserveOptions {
-  /** The number of bytes that should remain available to a non-root process. */
+  /** Bytes that are to stay free for a process that is not root. */
   readonly bytes: number
-  /** Returns the current time in Unix milliseconds. */
+  /** Unix milliseconds. */
   readonly now: () => number
-  /** Called whenever the state of the free space or the reserve changes. */
+  /** Told of each change. */
   readonly report: (notice: Notice) => void
-  /** Returns the free bytes on a folder's disk. Defaults to querying the operating system. */
+  /** Free bytes of the disk a folder lies on. Default: the system's answer. */
   readonly free?: (folder: string) => number
-  /** Creates the ballast that holds a folder's reserve. By default no space is held. */
+  /** Makes the file that holds the reserve of a folder. Default: nothing is held. */
   readonly hold?: ((folder: string, bytes: number) => Ballast) | undefined
 }
 
-/** The disk reserve of one folder. */
+/** The reserve of one folder. */
 export interface DiskReserve {
-  /** Checks the free space, at most once per second. Never throws. */
+  /** Looks, at most once a second. Never throws. */
   look(): void
-  /**
-   * Runs `work`, releasing part of the reserve and retrying each time the disk is full.
-   * @throws the last error from `work`.
-   */
+  /** Does what needs room, giving up the reserve for as long as the disk refuses it. @throws what `work` throws at last. */
   giveWay<T>(work: () => T): T
   room(): DiskRoom
   close(): void
-  /** Deletes the ballast file. Called when no audit log uses the folder anymore. */
+  /** Nobody writes there any more. */
   remove(): void
 }
 
-/** The minimum time between two checks. A server writes far less than the reserve in this time. */
+/** Between two looks: what a server writes meanwhile is far less than a reserve. */
 const CHECK_INTERVAL_MS = 1000
 
 type Room = 'enough' | 'short' | 'unknown'
@@ -58,32 +54,29 @@ export function createDiskReserve(
   let ballast = hold?.(folder, bytes)
   let given = false
 
-  /** Reports a ballast failure and continues without a ballast. */
+  /** Without it the server goes on as one that holds no reserve. */
   function withoutBallast(cause: unknown): void {
     ballast?.close()
     ballast = undefined
     report({
       severity: 'error',
-      text: `cannot reserve disk space for the audit logs in ${folder}: ${reasonOf(cause)}`,
+      text: `the reserve for the audit logs in ${folder} cannot be held: ${reasonOf(cause)}`,
     })
   }
 
   function look(): { readonly room: Room; readonly notice: Notice; readonly left: number } {
     try {
       const left = free(folder)
-      const text = `${inMebibytes(left)} MiB free on the disk for the audit logs in ${folder}`
+      const text = `${inMebibytes(left)} MiB are free on the disk of the audit logs in ${folder}`
       return left < bytes
         ? {
             room: 'short',
-            notice: {
-              severity: 'warn',
-              text: `only ${text}: free up space, because the server rejects every request when the disk is full`,
-            },
+            notice: { severity: 'warn', text: `only ${text}: make room, a full disk refuses every request` },
             left,
           }
-        : { room: 'enough', notice: { severity: 'info', text: `disk space has recovered: ${text}` }, left }
+        : { room: 'enough', notice: { severity: 'info', text: `${text} again` }, left }
     } catch (cause) {
-      const text = `cannot check the free disk space for the audit logs in ${folder}: ${reasonOf(cause)}`
+      const text = `cannot tell how much room the audit logs in ${folder} have: ${reasonOf(cause)}`
       return { room: 'unknown', notice: { severity: 'warn', text }, left: 0 }
     }
   }
@@ -92,13 +85,13 @@ export function createDiskReserve(
     try {
       if ((await ballast?.grow(left)) !== true || !given) return
       given = false
-      report({ severity: 'info', text: `the disk space reserve for the audit logs in ${folder} has been restored` })
+      report({ severity: 'info', text: `the reserve for the audit logs in ${folder} is held again` })
     } catch (cause) {
       withoutBallast(cause)
     }
   }
 
-  /** Releases one piece of the ballast. Returns whether any space was freed. */
+  /** Whether there is room now that was not there before. */
   function release(): boolean {
     if (ballast === undefined) return false
     try {
@@ -107,7 +100,7 @@ export function createDiskReserve(
         given = true
         report({
           severity: 'error',
-          text: `the disk for the audit logs in ${folder} is full, and new entries are using the reserved space (${inMebibytes(ballast.held())} MiB left). Free up space now: the server rejects every request once the reserve runs out`,
+          text: `the disk of the audit logs in ${folder} is full: entries use the reserve, of which ${inMebibytes(ballast.held())} MiB are left. Make room now: without it every request is refused`,
         })
       }
       return released
@@ -120,7 +113,7 @@ export function createDiskReserve(
   return {
     look() {
       const time = now()
-      // Also check if the clock was set back, which would otherwise suspend the checks.
+      // A clock that was set back must not stop the looking.
       if (time >= looked && time - looked < CHECK_INTERVAL_MS) return
       looked = time
       const { room, notice, left } = look()
@@ -151,10 +144,10 @@ export function createDiskReserve(
   }
 }
 
-/** One reserve per folder, created when the first audit log in that folder needs it. */
+/** One of each folder, made when the first log there asks for it. */
 export interface DiskReserves {
   of(folder: string): DiskReserve
-  /** Releases the reserves of all folders that are not in `folders`. */
+  /** Gives back what is held for folders that are not among these. */
   keepOnly(folders: ReadonlySet<string>): void
   close(): void
 }
@@ -182,7 +175,7 @@ export function createDiskReserves(options: DiskReserveOptions): DiskReserves {
   }
 }
 
-/** Returns a `hold` function that reserves space with ballast files. */
+/** Holds reserves in files. */
 export function holdInFiles(random: (bytes: number) => Buffer): NonNullable<DiskReserveOptions['hold']> {
   return (folder, bytes) => createBallast(ballastFile(folder, random), bytes)
 }
@@ -193,7 +186,7 @@ function isNoRoom(error: unknown): boolean {
   return error instanceof Error && 'code' in error && NO_ROOM.has(error.code)
 }
 
-/** Returns `undefined` instead of throwing, so that a status display omits a value that is unavailable. */
+/** For a display: what cannot be told is left out. */
 function quietly<T>(ask: () => T | undefined): T | undefined {
   try {
     return ask()

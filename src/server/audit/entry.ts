@@ -1,32 +1,32 @@
 /**
- * Formats audit log lines the way Vault does: one JSON object per line, with empty keys omitted. Pure.
+ * The lines of the audit log, as Vault writes them: one JSON object a line, keys omitted when empty.
  *
- * Errors are logged in plaintext, so an error message must never contain a submitted value.
+ * Pure: facts and a hasher in, text out. Errors stand in clear, so no error text may hold a submitted value (S10).
  */
 import { type JsonObject, stringifyJson } from '../../base/json/index.ts'
 import { formatInstant } from '../logical/duration.ts'
 import type { AuthBlock, Operation, TokenEntry, WrapInfo } from '../logical/index.ts'
 import { CLEAR, type Hasher } from './hash.ts'
 
-/** The information available about a request when its audit line is written. */
+/** What is known of a request when its line is written. */
 export interface AuditedRequest {
   readonly id: string
   readonly operation: Operation | 'help'
-  /** The request path, without the `/v1/` prefix. */
+  /** Without `/v1/`. */
   readonly path: string
   readonly data: JsonObject | undefined
   readonly clientToken: string
-  /** The request headers that the operator configured to be logged. */
+  /** Those that the operator wants in the log. */
   readonly headers: readonly { readonly name: string; readonly value: string; readonly hmac: boolean }[]
   readonly caller: TokenEntry | undefined
   readonly remoteAddress: string
   readonly remotePort: number
   readonly mount: AuditedMount | undefined
-  /** The names of the policies that allowed the request. `undefined` before authorization has been decided. */
+  /** Names of the policies that allowed it; `undefined` while nothing has been decided. */
   readonly grantedBy: readonly string[] | undefined
   /** Unix milliseconds. */
   readonly time: number
-  /** The response-wrapping TTL in seconds. 0 or absent if the response is not wrapped. */
+  /** Seconds; 0 or absent when the answer is not to be wrapped. */
   readonly wrapTtl?: number
 }
 
@@ -35,7 +35,7 @@ export interface AuditedMount {
   readonly type: string
   readonly accessor: string
   readonly class: 'secret' | 'auth' | 'system'
-  /** The names of top-level fields that are logged in plaintext. */
+  /** Names of top-level fields that stay in clear. */
   readonly config: {
     readonly auditNonHmacRequestKeys: readonly string[]
     readonly auditNonHmacResponseKeys: readonly string[]
@@ -47,23 +47,23 @@ export interface AuditedResponse {
   readonly auth: AuthBlock | undefined
   readonly warnings: readonly string[]
   readonly time: number
-  /** Set for a wrapped response. Nothing else about such a response is logged. */
+  /** Of a wrapped answer, of which nothing else is told. */
   readonly wrapInfo?: WrapInfo | undefined
 }
 
 export interface EntryOptions {
-  /** Whether to hash token accessors. Defaults to true. */
+  /** Default true. */
   readonly hmacAccessor: boolean
   readonly elideListResponses: boolean
-  /** Whether to log every secret in plaintext. Defaults to false. */
+  /** Default false. True writes every secret in clear. */
   readonly logRaw: boolean
-  /** Text to prepend to each line. Empty by default. */
+  /** Before each line. Default empty. */
   readonly prefix: string
 }
 
 /**
- * Creates the line formatter for one device. The JSON for a token, a mount or a list of granting policies is built once
- * and cached for the lifetime of that object.
+ * Builds lines for one device. What comes again and again is built once and kept as long as it lives: what is said of a
+ * token, of a mount, of the policies that granted.
  */
 export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   const { prefix } = options
@@ -71,7 +71,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   const callers = new WeakMap<TokenEntry, string>()
   const mounts = new WeakMap<AuditedMount, string>()
   const grants = new WeakMap<readonly string[], string>()
-  /** Cached `auth` and `request` members of in-flight requests, reused for their response line. */
+  /** Of requests under way, whose second line is still to come. */
   const subjects = new WeakMap<AuditedRequest, string>()
   const accessor = (value: string) => (options.hmacAccessor ? hasher.text(value) : value)
 
@@ -144,7 +144,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
     )
   }
 
-  /** Returns the `auth` and `request` members, which are the same in the request line and the response line. */
+  /** `auth` and `request`: the same in both lines. */
   function subject(request: AuditedRequest): string {
     return remembered(subjects, request, () => members(authMember(request), requestMember(request)))
   }
@@ -193,7 +193,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
     return hashed(shown, request.mount?.config.auditNonHmacResponseKeys)
   }
 
-  /** Serializes `data` with its strings hashed, except under the top-level keys listed in `clear`. */
+  /** `clear`: top-level keys whose values are left as they are. */
   function hashed(data: JsonObject, clear: readonly string[] = []): string {
     if (!clear.some((key) => Object.hasOwn(data, key))) return hasher.json(data)
     const entries = Object.entries(data).map(([key, value]) =>
@@ -229,8 +229,8 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
 
   return {
     /**
-     * Hashes large request and response data ahead of time, yielding to the event loop as it goes. Returns `undefined`
-     * if nothing is large enough to need this.
+     * Does the long part of the work on the next line or lines of a request, letting others have their turn; `undefined`
+     * when there is none.
      */
     prepare(request: AuditedRequest, response?: AuditedResponse): Promise<void> | undefined {
       return hasher.prepare(
@@ -238,14 +238,14 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
         isElided(request) ? undefined : response?.data,
       )
     },
-    /** Formats the test entry that verifies a new device. */
+    /** The entry that shows a new device works. */
     test: (time: number): string => line('request', time, [TEST_REQUEST]),
-    /** Formats a request line. `error` is set if the request was rejected before it reached a backend. */
+    /** `error` when the request was refused before it reached a backend. */
     request: (request: AuditedRequest, error: string | undefined): string =>
       requestLine(subject(request), request, error),
     response: (request: AuditedRequest, response: AuditedResponse, error: string | undefined): string =>
       responseLine(subject(request), request, response, error),
-    /** Formats both the request line and the response line. */
+    /** Both lines of one request. */
     exchange(
       request: AuditedRequest,
       refusal: string | undefined,
@@ -260,7 +260,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
 
 export type Entries = ReturnType<typeof createEntries>
 
-/** Replaces the contents of a list response with their counts. */
+/** Of a list only how long it is. */
 function elided(data: JsonObject): JsonObject {
   const { keys, key_info: info } = data
   const out = Object.assign(Object.create(null) as JsonObject, data)
@@ -276,7 +276,7 @@ function errorMember(error: string | undefined): string {
   return error === undefined ? '' : member('error', text(error))
 }
 
-/** Formats a JSON member as `"name":value`. Callers use an empty string for an omitted member. */
+/** `"name":value`. An empty text stands for a member that is left out. */
 function member(name: string, value: string): string {
   return `"${name}":${value}`
 }

@@ -1,9 +1,8 @@
 /**
- * Hashes values for the audit log. Every string that could be a secret is replaced with `hmac-sha256:` and its HMAC
- * under the device's salt. An operator can check a known value with `sys/audit-hash`, but no one can read a value from
- * the log.
+ * Hashing for the audit log: every string that could be a secret becomes `hmac-sha256:` and the HMAC under the device's
+ * own salt, so that an operator can check a known value (`sys/audit-hash`) and nobody can read one.
  *
- * As in Vault, object keys, numbers, booleans and nulls stay in plaintext.
+ * Keys of objects, numbers, booleans and nulls stay in clear, as in Vault.
  */
 import { createHmac } from 'node:crypto'
 import { setImmediate as turn } from 'node:timers/promises'
@@ -11,36 +10,33 @@ import QuickLRU from 'quick-lru'
 import { ExactNumber, type JsonObject, type JsonValue, RawJson, stringifyJson } from '../../base/json/index.ts'
 
 export interface Hasher {
-  /** Returns the hash of a string, as `hmac-sha256:<64 hex>`. */
+  /** `hmac-sha256:<64 hex>` of a text. */
   text(value: string): string
-  /** Serializes a JSON value with its strings hashed. */
+  /** A JSON value as JSON text, its strings hashed. */
   json(value: JsonValue): string
   /**
-   * Hashes the large members of `documents` ahead of time, in slices that yield to the event loop, so that `json` can
-   * later return immediately. Returns `undefined` if no member is large.
+   * Hashes what is long among the members of the documents beforehand, in slices, so that `json` has it at once and others have
+   * their turn meanwhile. `undefined` when nothing is.
    */
   prepare(...documents: readonly (JsonObject | undefined)[]): Promise<void> | undefined
 }
 
-/** A hasher that leaves values in plaintext, for a device with `log_raw`. */
+/** Hides nothing: for a device with `log_raw`. */
 export const CLEAR: Hasher = { text: (value) => value, json: stringifyJson, prepare: () => undefined }
 
-/**
- * The number of hashes to cache for short strings, which repeat often (times, names, ""). The limit is a count rather
- * than a size, because every cached string is short.
- */
+/** Short strings come again and again (times, names, ""): their hashes are kept. Counted, not weighed: each is short. */
 const REMEMBERED = 4096
 const MAX_REMEMBERED_LENGTH = 64
 
-/** The number of values from which a member counts as large. Hashing this many takes a millisecond or two. */
+/** So many values are hashed in a millisecond or two. */
 const LONG = 500
-/** The approximate length, in characters, of a JSON document that contains `LONG` values. */
+/** Characters of a document that holds about as many. */
 const LONG_TEXT = 16_384
 
 export function createHasher(salt: Buffer): Hasher {
   const short = new QuickLRU<string, string>({ maxSize: REMEMBERED })
-  // Caches hashed JSON for the lifetime of its source object. This is safe for documents from the engines' caches,
-  // which are immutable, and for large members that `prepare` hashed, which are not modified afterwards.
+  // Documents that come out of the engines' caches are immutable: their hashed text is kept as long as they are. So is
+  // that of what was long, which nobody changes any more.
   const known = new WeakMap<object, string>()
 
   function text(value: string): string {
@@ -110,7 +106,7 @@ export function createHasher(salt: Buffer): Hasher {
     }
   }
 
-  /** Hashes a value without caching it. The many values of a large document would evict the frequently used ones. */
+  /** Of many: they would drive out of the cache what comes again and again. */
   function once(value: JsonValue): string {
     return typeof value === 'string' ? `"${hmac(value)}"` : json(value)
   }
@@ -122,7 +118,7 @@ function isContainer(value: JsonValue): value is JsonObject | JsonValue[] {
   return typeof value === 'object' && value !== null && !(value instanceof ExactNumber) && !(value instanceof RawJson)
 }
 
-/** Returns `left` minus the number of values in `value`. Stops counting once the result reaches zero. */
+/** `left` less the number of values; looks at no more than that many. */
 function leftOf(left: number, value: JsonValue): number {
   if (value instanceof RawJson) return value.text.length > LONG_TEXT ? 0 : left - 1
   if (!isContainer(value)) return left - 1

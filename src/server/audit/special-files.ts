@@ -1,8 +1,8 @@
-/** The devices for the two special values of `file_path`: `stdout` and `discard`. */
+/** The two names that `file_path` takes instead of a file: the server's standard output, and nowhere. */
 import { createBatchSink } from './batch-sink.ts'
 import type { AuditSink } from './line-sink.ts'
 
-/** Writes a string. Resolves once it has been written, and rejects if the write fails. */
+/** Resolves once the text is handed over; rejects when nobody takes it. */
 export type WriteText = (text: string) => Promise<void>
 
 export function createStdoutDevice(write: WriteText): AuditSink {
@@ -14,7 +14,7 @@ export function createStdoutDevice(write: WriteText): AuditSink {
   })
 }
 
-/** Creates a device that discards every line, for benchmarks and for servers that deliberately run without a log. */
+/** Takes everything and keeps nothing: for measuring, and for a server that is to run with no log on purpose. */
 export function createDiscardDevice(): AuditSink {
   return { write: () => Promise.resolve(), reopen: () => undefined, close: () => undefined }
 }

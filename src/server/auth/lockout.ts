@@ -1,12 +1,11 @@
 /**
- * User lockout: after too many failed logins, a user is rejected for a while, even with the correct credentials.
+ * User lockout: who fails to log in too often is refused for a while, with the right credentials too.
  *
- * Invariant: failures are counted per mount accessor and per name, as normalized by the auth method (S2). Concurrent
- * logins share the counter. Once it reaches the threshold, logins still in progress are rejected too (`core/login.ts`).
+ * Invariant: counted is the name as the auth method spells it (S2), below the accessor of its mount. Logins at the same
+ * time share the count: once it is full, what has not been answered yet is refused (`core/login.ts`).
  *
- * The counters are in memory only, so sealing resets them. Above 100,000 names, those with the oldest failures are
- * evicted. Forcing an eviction takes longer than a lockout lasts, because each failed login for an unknown user costs a
- * password hash.
+ * In memory: sealing forgets it. Bounded: beyond 100,000 names those that failed longest ago are forgotten, which
+ * takes longer to bring about than a lock lasts, as each failure of an unknown user costs a password hash.
  */
 import { LRUCache } from 'lru-cache'
 import type { LoginName } from '../logical/index.ts'
@@ -15,34 +14,34 @@ import type { UserLockoutConfig } from '../logical/user-lockout.ts'
 interface Failures {
   readonly of: LoginName
   readonly count: number
-  /** Time of the last failure, in Unix milliseconds. */
+  /** Of the last one; unix milliseconds. */
   readonly last: number
 }
 
 const NAMES = 100_000
 
 export class Lockout {
-  /** Uses `maxSize` with a size of 1 per entry, because `max` would preallocate every slot at startup. */
+  /** Bounded by size, each counting one: with `max` the room for all of them would be made at every start. */
   readonly #failures = new LRUCache<string, Failures>({ maxSize: NAMES, sizeCalculation: () => 1 })
 
-  /** In all methods of this class, `now` is in Unix milliseconds. */
+  /** `now` in unix milliseconds, here and below. */
   isLocked(of: LoginName, config: UserLockoutConfig, now: number): boolean {
     return locks(this.#failures.get(keyOf(of)), config, now)
   }
 
   failed(of: LoginName, config: UserLockoutConfig, now: number): void {
     const before = this.#failures.get(keyOf(of))
-    // Failures during a lockout are ignored. Otherwise continued guessing would lock a user out forever.
+    // A failure while locked changes nothing: else guessing on would lock a user for ever.
     if (config.disabled || locks(before, config, now)) return
     this.#failures.set(keyOf(of), { of, count: countAfter(before, config, now), last: now })
   }
 
-  /** Resets the failure count. This is also how an administrator unlocks a user. */
+  /** Also what an administrator does to unlock. */
   clear(of: LoginName): void {
     this.#failures.delete(keyOf(of))
   }
 
-  /** Returns the locked-out names, sorted. `configOf` returns `undefined` for a mount that no longer exists. */
+  /** Locked names; `configOf` gives `undefined` for a mount that is gone. Sorted. */
   locked(configOf: (accessor: string) => UserLockoutConfig | undefined, now: number): LoginName[] {
     const found: LoginName[] = []
     for (const failures of this.#failures.values()) {
@@ -60,7 +59,7 @@ function locks(failures: Failures | undefined, config: UserLockoutConfig, now: n
 
 function countAfter(before: Failures | undefined, config: UserLockoutConfig, now: number): number {
   const { threshold, counterReset } = config
-  // A count at the threshold here means that the lockout has expired, so counting restarts.
+  // A full count that does not lock any more has been served.
   if (before === undefined || before.count >= threshold || now - before.last >= counterReset * 1000) return 1
   return before.count + 1
 }

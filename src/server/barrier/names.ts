@@ -1,16 +1,17 @@
 /**
- * Encrypts every path segment, so that the store reveals how many entries exist but not their names.
+ * Names on disk: every segment of a path is encrypted, so that the store shows how many entries there are and not what
+ * they are called.
  *
  *     sys/policy/admin   ->   entries/<sys>/<policy>/<admin>
  *
  *     <segment>  =  base64url( IV, 16 | AES-256-CTR(name key, IV, segment) )
- *     IV         =  the first 16 bytes of HMAC-SHA-256(name MAC key, path up to and including the segment)
+ *     IV         =  the first 16 bytes of HMAC-SHA-256(name MAC key, path up to and with the segment)
  *
- * Encryption is deterministic, so a path can be looked up again. The same name in a different folder encrypts
- * differently. Decryption verifies a name against its folder, so an altered or moved name causes an error.
+ * The same path always gives the same key (it must be found again), and the same name below another folder gives
+ * another one. Reading a name back checks it against its place: one that was altered or moved is an error.
  *
- * Visible on disk: the number of entries in a folder, and the length and depth of each name. Deleted names and entries
- * cannot be detected.
+ * Visible on disk: the number of entries in a folder, the length of each name, and how deep it lies. A name that was
+ * deleted goes unnoticed, as does an entry.
  */
 import { type Cipher, createCipheriv, createHmac, timingSafeEqual } from 'node:crypto'
 import QuickLRU from 'quick-lru'
@@ -20,20 +21,20 @@ import type { Keyring } from './keyring.ts'
 const ROOT = 'entries'
 const IV_BYTES = 16
 /**
- * Size of each name cache, which holds between this many and twice as many recent names. An exact, size-weighted LRU
- * cache took a sixth of the server's time when many entries were each used once.
+ * Names that were used last, in each direction: the cache keeps between this many and twice as many. One in exact order of
+ * use and by weight took a sixth of the server's time where many entries are each used once.
  */
 const REMEMBERED = 8192
-/** Maximum length of a cached path, in characters. Longer paths are rare and are encrypted on every use. */
+/** Of a path, in characters: longer ones are rare, and are encrypted again each time. */
 const MAX_REMEMBERED_LENGTH = 256
 
 export class Names {
   readonly #macKey: Buffer
-  /** One block cipher shared by all names, because creating a cipher takes longer than encrypting a name. */
+  /** One cipher for all names, block by block: making one for each name takes longer than encrypting it. */
   readonly #blocks: Cipher
-  /** Maps plaintext paths to storage keys. Neither has a trailing slash. */
+  /** Clear path to stored key, neither with a slash at its end. */
   readonly #stored = newCache()
-  /** Maps storage keys to the last segment of the plaintext path. Used for listing. */
+  /** Stored key to the last segment of the clear path; for listing. */
   readonly #clear = newCache()
 
   constructor({ nameMacKey, nameKey }: Keyring) {
@@ -41,7 +42,7 @@ export class Names {
     this.#blocks = createCipheriv('aes-256-ecb', nameKey, null).setAutoPadding(false)
   }
 
-  /** Returns the storage key for a plaintext path. */
+  /** Where the entry at a clear path lies. */
   storedKey(path: string): string {
     const known = this.#stored.get(path)
     if (known !== undefined) return known
@@ -53,23 +54,21 @@ export class Names {
     return stored
   }
 
-  /** Returns the storage prefix for a plaintext prefix. */
+  /** Where the entries below a clear prefix lie. */
   storedPrefix(prefix: string): string {
     return prefix === '' ? `${ROOT}/` : `${this.storedKey(prefix.slice(0, -1))}/`
   }
 
   /**
-   * Decrypts one page of a listing. `before` is the number of names on earlier pages. Only the first `REMEMBERED` names
-   * are cached, so that a long listing does not evict everything else.
-   * @throws {BarrierError} `barrier-corrupt` if a name does not belong under this prefix.
+   * Names of a list, `before` of which were given already. Those of a long list are not remembered beyond what the cache
+   * surely keeps: they would drive out everything else.
+   * @throws {BarrierError} `barrier-corrupt` when one does not belong below this prefix.
    */
   clearNames(prefix: string, storedPrefix: string, names: readonly string[], before: number): string[] {
     return names.map((name, index) => this.#clearName(prefix, storedPrefix, name, before + index < REMEMBERED))
   }
 
-  /**
-   * Clears the caches and finalizes the cipher, which erases its copy of the key. The object is unusable afterwards.
-   */
+  /** The last use: the cipher overwrites its copy of the key when it ends. */
   wipe(): void {
     this.#blocks.final()
     this.#stored.clear()
@@ -94,14 +93,13 @@ export class Names {
     const bytes = Buffer.from(segment, 'base64url')
     const iv = bytes.subarray(0, IV_BYTES)
     if (bytes.length <= IV_BYTES || bytes.toString('base64url') !== segment)
-      throw corrupt(prefix, 'contains a malformed encrypted name')
+      throw corrupt(prefix, 'holds a name that is none')
     const name = this.#mask(bytes.subarray(IV_BYTES), iv).toString('utf8')
-    if (!timingSafeEqual(iv, this.#iv(prefix + name)))
-      throw corrupt(prefix, 'contains an encrypted name that failed its integrity check')
+    if (!timingSafeEqual(iv, this.#iv(prefix + name))) throw corrupt(prefix, 'holds a name that does not belong there')
     return name
   }
 
-  /** Applies counter mode: XORs `bytes` with the encryption of IV, IV + 1, and so on. Also used to decrypt. */
+  /** Counter mode: the block cipher over IV, IV + 1, ..., combined with the bytes. Its own inverse. */
   #mask(bytes: Buffer, iv: Buffer): Buffer {
     const counters = Buffer.alloc(Math.ceil(bytes.length / IV_BYTES) * IV_BYTES)
     for (let at = 0; at < counters.length; at += IV_BYTES) {
@@ -119,7 +117,7 @@ export class Names {
   }
 }
 
-/** Adds `value` to a big-endian counter block, as AES-CTR does. */
+/** Big-endian, as the counter of AES-CTR is. */
 function addTo(block: Buffer, value: number): void {
   let carry = value
   for (let at = block.length - 1; at >= 0 && carry > 0; at -= 1) {

@@ -1,9 +1,11 @@
-/** A `Storage` view of one prefix behind the barrier, so that an engine can access only its own entries. */
+/**
+ * A part of what the barrier protects, as a storage: an engine sees the entries below its prefix and no others.
+ */
 import { checkKey, checkPrefix, sortKeys, type Storage, type Write } from '../storage/index.ts'
 import type { Changed } from './entries.ts'
 import { sealed, type Unsealed } from './unsealed.ts'
 
-/** `unsealed` returns the barrier's keys and caches, and throws while the barrier is sealed. */
+/** `unsealed` throws while there are no keys. */
 export function createView(prefix: string, lower: Storage, unsealed: () => Unsealed): Storage {
   checkPrefix(prefix)
 
@@ -12,7 +14,7 @@ export function createView(prefix: string, lower: Storage, unsealed: () => Unsea
     const batch = writes.map((write) => copyWrite(prefix, write))
     const puts = batch.filter(({ plain }) => plain !== undefined).length
     while (!state.has(puts)) await state.reserve(puts)
-    // If the barrier was sealed during the wait, the keys in `state` have been wiped.
+    // Sealed while it waited: the keys in `state` are zeros by now.
     if (unsealed() !== state) throw sealed()
     const encrypted = batch.map(({ path, plain }) => encrypt(state, path, plain))
     state.entries.begin(batch)
@@ -29,7 +31,7 @@ export function createView(prefix: string, lower: Storage, unsealed: () => Unsea
     get(key) {
       const state = unsealed()
       const path = prefix + key
-      // A cached path has already passed the checks below.
+      // What is in there got there through the checks below.
       const known = state.entries.get(path)
       if (known !== undefined) return copyOf(known)
       checkKey(key)
@@ -58,7 +60,7 @@ export function createView(prefix: string, lower: Storage, unsealed: () => Unsea
       const stored = names.storedPrefix(folder)
       let given = 0
       for (const piece of lower.pieces(stored, most)) {
-        // If the barrier was sealed between two pages, the key in `names` has been wiped.
+        // Sealed between two pieces, the names are without their key.
         if (unsealed().names !== names) throw sealed()
         yield names.clearNames(folder, stored, piece, given)
         given += piece.length
@@ -79,7 +81,7 @@ function encrypt(state: Unsealed, path: string, plain: Uint8Array | undefined): 
   return plain === undefined ? { kind: 'delete', key } : { kind: 'put', key, value: state.encrypt(path, plain) }
 }
 
-/** Returns a copy, so that callers cannot modify the cached value. */
+/** The caller may change what it gets. */
 function copyOf(bytes: Uint8Array): Uint8Array {
   return Uint8Array.from(bytes)
 }

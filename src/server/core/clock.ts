@@ -1,29 +1,28 @@
 /**
- * The server's clock. It follows the system clock, but never goes backwards and never runs slower than real time.
+ * The server's clock: the machine's, but never running back and never slower than time itself passes.
  *
- * Invariant: between two readings it advances at least as much as the monotonic clock. The exception is a backward step
- * of under a second, during which it pauses. Setting the system clock back therefore cannot extend the life of a token,
- * secret ID or wrapped response, or restore a deleted version. If the system clock is set forward, this clock follows
- * immediately, and whatever expires as a result stays expired.
+ * Invariant: between two readings it advances at least as far as the monotonic clock does, but for steps of less than a
+ * second, which it waits for. So no token, secret-id or wrapped answer outlives its time because somebody set the clock
+ * back, and no deleted version comes back. Set forward, it follows at once; what expires by that has expired.
  *
- * No state is persisted: after a restart it matches the system clock again.
+ * It remembers nothing beyond the process: after a start it is the machine's clock again.
  */
 
-/** Steps smaller than this are treated as normal time synchronization. */
+/** Smaller steps are those of a clock that is kept right. */
 const STEP_MS = 1000
 
-/** Both sources return milliseconds: `wall` is Unix time, and `elapsed` is a monotonic clock. */
+/** Both in milliseconds: `wall` since 1970, `elapsed` since any moment. */
 export function createSteadyClock(wall: () => number, elapsed: () => number): () => number {
   let seenWall = wall()
   let seenElapsed = elapsed()
-  /** How far the system clock has been set back, in milliseconds. */
+  /** By how much the machine's clock was set back. */
   let ahead = 0
   let last = seenWall
   return () => {
     const wallNow = wall()
     const elapsedNow = elapsed()
     const step = wallNow - seenWall - (elapsedNow - seenElapsed)
-    // A backward step increases the offset from the system clock, and a forward step reduces it.
+    // Set forward again, it comes nearer to the machine's.
     if (Math.abs(step) >= STEP_MS) ahead = Math.max(0, Math.round(ahead - step))
     seenWall = wallNow
     seenElapsed = elapsedNow

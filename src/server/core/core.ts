@@ -1,8 +1,8 @@
 /**
- * The server core: storage, barrier, seal and, while unsealed, a session. All requests enter through `handle`.
+ * The core: storage, barrier, seal and, while unsealed, a session; and the one door to them, `handle`.
  *
- * The core wires together every server module except http, and contains none of their logic. Requests go to `handle.ts`
- * and the pipeline. Endpoints that work while sealed are in `status.ts`.
+ * It knows all of the server's folders but http, and holds no logic of theirs: a request goes to `handle.ts` and the
+ * pipeline, the answers given while sealed are `status.ts`.
  */
 import { randomFillSync } from 'node:crypto'
 import { createBarrier, keySpace } from '../barrier/index.ts'
@@ -30,40 +30,40 @@ import type { About } from './system-host.ts'
 export interface CoreOptions {
   readonly storage: PhysicalStorage
   readonly storageType: 'inmem' | 'lmdb'
-  /** Returns Unix milliseconds and never goes backwards. Default: the steady system clock from `clock.ts`. */
+  /** Unix milliseconds, not running back. Default: the system clock, made steady (`clock.ts`). */
   readonly now?: () => number
-  /** Default: the system's random number generator. */
+  /** Default: the system's generator. */
   readonly random?: (bytes: number) => Buffer
-  /** Absolute paths of the folders where audit files are allowed. Default: none. */
+  /** Absolute folders in which audit files may lie. Default: none. */
   readonly auditFolders?: readonly string[]
-  /** This process's resources and limits for audit devices. */
+  /** What audit devices may use of this process. */
   readonly auditPlace?: AuditPlace
-  /** Token TTLs to use when neither the mount nor the request sets them. Default: 768 hours each, as in Vault. */
+  /** How long tokens live when neither mount nor request says it. Default: Vault's, 768 h each. */
   readonly leaseTtl?: LeaseTtl
-  /** The startup configuration, for `sys/config/state/sanitized`. Must not contain secrets. */
+  /** What the server was started with, for `sys/config/state/sanitized`: no secret. */
   readonly configState?: JsonObject
-  /** Receives server events. By default they are discarded. */
+  /** Told of what happens. Default: nobody is. */
   readonly report?: Report
-  /** Controls the host program's log levels. If omitted, `sys/loggers` is unavailable. */
+  /** Of the log that the program keeps. Default: it keeps none, and there is no `sys/loggers`. */
   readonly loggers?: LoggersPort | undefined
-  /** The host program's version, for `sys/plenum/status`. */
+  /** Of the program that the server is part of, for `sys/plenum/status`. */
   readonly version?: string
-  /** Returns the listener addresses, for `sys/plenum/status`. */
+  /** Where it listens, for `sys/plenum/status`. */
   readonly listeners?: () => readonly string[]
-  /** Whether to temporarily lock out users after repeated failed logins. Default: true. */
+  /** Whether who fails to log in too often is locked out for a while. Default: yes. */
   readonly userLockout?: boolean
-  /** The lockout threshold and durations. Default: the same as Vault. */
+  /** After how many failures, and for how long. Default: Vault's. */
   readonly userLockoutSettings?: UserLockoutSettings | undefined
-  /** Interval in milliseconds for purging expired tokens and checking whether key rotation is due. Default: 30,000. */
+  /** Between two rounds of removing expired tokens from the store and looking at the key's age, in ms. Default 30,000. */
   readonly sweepEveryMs?: number
 }
 
 export interface InitializeOptions {
   readonly shares: number
   readonly threshold: number
-  /** Called with the unseal keys and the root token before anything is written. If it rejects, nothing is written. */
+  /** Called with the unseal keys and the root token before anything is written; if it rejects, nothing is. */
   readonly beforeCommit?: ((keys: readonly Buffer[], storeId: string, rootToken: string) => Promise<void>) | undefined
-  /** Initial contents, copied from another store. Default: empty. */
+  /** What it begins with, of another store. Default: nothing. */
   readonly content?: Content | undefined
 }
 
@@ -71,39 +71,37 @@ export interface Core {
   handle(request: CoreRequest): CoreReply | Promise<CoreReply>
   readonly initialized: boolean
   readonly sealed: boolean
-  /**
-   * The CORS settings, with the full list of allowed headers. `undefined` if CORS is disabled or the server is sealed.
-   */
+  /** Whose web pages may ask; `undefined` for nobody's, and while sealed. All headers that they may send. */
   readonly cors: CorsConfig | undefined
   /** Empty while uninitialised. */
   readonly storeId: string
-  /** Returns all stored data except tokens, to initialize another store. @throws {BarrierError} while sealed */
+  /** All that it holds but tokens, for another store to begin with. @throws {BarrierError} while sealed */
   content(): Content
   /** Leaves the server sealed, as Vault does. A crash leaves it uninitialised or fully initialised. */
   initialize(options: InitializeOptions): Promise<{ readonly keys: readonly Buffer[]; readonly rootToken: string }>
-  /** @throws if the key does not belong to this store, or if audit devices are enabled but none can be opened. */
+  /** @throws when the key is not this store's, or audit devices are enabled and none can be opened. */
   unsealWithKey(key: Buffer): Promise<void>
-  /** Number of key shares required to unseal. 0 while uninitialised. */
+  /** How many shares make the unseal key; 0 while uninitialised. */
   readonly threshold: number
   /**
-   * Creates a root token for the holder of the unseal key. Over HTTP, `sys/generate-root` does the same but requires a
-   * quorum and a sudo token. The audit log records this as a request to that path with no caller.
+   * A new root token for whoever holds the unseal key: what `sys/generate-root` gives a quorum and a token with sudo.
+   * The audit devices record it as a request of that path, without a caller.
    */
   generateRootToken(key: Buffer): Promise<string>
   seal(): Promise<void>
-  /** Reopens all audit devices, as Vault does on SIGHUP. Failures are reported as events. */
+  /** Audit devices open anew what they write to, as Vault's on SIGHUP. One that cannot is reported. */
   reopenAudit(): void
   /**
-   * Runs the periodic sweep immediately: purges expired tokens and rotates the key if due. Intended for callers that
-   * advance the clock themselves. Does nothing while sealed.
+   * What is done every `sweepEveryMs`, now: expired tokens leave the store, a key that has served its time is replaced.
+   * For whoever moves the clock. Nothing while sealed.
    */
   tidyUp(): Promise<void>
-  /** Returns the status of each audit device since the last unseal. Empty while sealed. */
+  /** Each audit device since the server was unsealed. Empty while sealed. */
   auditStatus(): readonly AuditDeviceReport[]
   close(): Promise<void>
 }
 
-/** Reads the monotonic clock, in milliseconds. */
+/** By the machine's clock that never goes back, in ms. */
 const elapsed = (): number => performance.now()
 
 export function createCore(options: CoreOptions): Core {
@@ -122,7 +120,7 @@ export function createCore(options: CoreOptions): Core {
   const activity = new Activity()
   const { configState = {} } = options
   let session: Session | undefined
-  /** Shared by concurrent unseal calls, so that they open only one session. */
+  /** Two who unseal at once get one session. */
   let opening: Promise<void> | undefined
   let sweeper: NodeJS.Timeout | undefined
 
@@ -186,8 +184,8 @@ export function createCore(options: CoreOptions): Core {
   }
 
   /**
-   * Rotates the encryption key if due, and purges expired tokens in bounded batches. Expired tokens are already
-   * invalid, so the purge only frees space.
+   * Expired tokens are dead already; this only frees their space, a bounded piece at a time. And a key that has served
+   * its time is replaced.
    */
   async function tidyUp(current: Session): Promise<void> {
     try {
@@ -200,7 +198,7 @@ export function createCore(options: CoreOptions): Core {
       } while (removed > 0)
       if (count > 0) report({ kind: 'tokens-expired', count })
     } catch (error) {
-      // Ignore the error if the server was sealed during the sweep. The next session resumes the work.
+      // Sealed meanwhile: the next session goes on where this one stopped.
       if (session === current) reportBug(error)
     }
   }
@@ -224,7 +222,7 @@ export function createCore(options: CoreOptions): Core {
     beforeCommit,
     content,
   }: InitializeOptions): Promise<{ keys: readonly Buffer[]; rootToken: string }> {
-    // Initialization runs on staged storage with its own barrier, and one final commit makes it permanent.
+    // Everything happens on a staged storage with a barrier of its own; one commit at the end makes it real.
     const staged = stageStorage(storage)
     const newBarrier = createBarrier({ lower: staged, random, now })
     const newSeal = createSeal({ lower: staged, barrier: newBarrier, random })
@@ -305,7 +303,7 @@ export function createCore(options: CoreOptions): Core {
   }
 }
 
-/** Returns random bytes in memory that can be wiped, because they may be used as a key. */
+/** What comes of it may become a key. */
 function systemRandom(bytes: number): Buffer {
   return randomFillSync(keySpace(bytes))
 }

@@ -1,4 +1,4 @@
-/** The state of one request as it passes through the pipeline. Only pipeline steps modify it. */
+/** One request on its way through the pipeline: what is known of it so far. Steps fill it in; nothing else changes it. */
 import type { JsonObject } from '../../base/json/index.ts'
 import type { Operation, TokenEntry } from '../logical/index.ts'
 import type { Verdict } from '../quota/index.ts'
@@ -8,20 +8,20 @@ import type { CoreRequest } from './request.ts'
 export interface Exchange {
   readonly request: CoreRequest
   readonly id: string
-  /** Arrival time, in Unix milliseconds. */
+  /** Unix milliseconds of arrival. */
   readonly time: number
-  /** The request path. Ends in a slash for list and scan operations. */
+  /** With the trailing slash that a list or scan carries. */
   readonly path: string
   operation: Operation | 'help'
   data: JsonObject | undefined
-  /** The response-wrapping TTL in seconds. 0 means that the response is not wrapped. */
+  /** How long the answer is to lie wrapped, in seconds; 0: it goes out as it is. */
   readonly wrapTtl: number
   mounted: Mounted | undefined
-  /** The path relative to the mount. */
+  /** The path below the mount. */
   rest: string
-  /** True if the path is unauthenticated, so no token or policy is checked. */
+  /** The path needs no token: no policy is asked. */
   open: boolean
-  /** The result of the rate limit check, or `undefined` before that check. */
+  /** What a rate limit said of it; `undefined` before it was asked. */
   limit: Verdict | undefined
   caller: TokenEntry | undefined
   sudo: boolean

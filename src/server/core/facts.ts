@@ -1,4 +1,4 @@
-/** Collects server and host information for `sys/host-info`, `sys/metrics` and related endpoints. */
+/** The server and its machine as `sys/host-info`, `sys/metrics` and their neighbours tell of them. */
 import { arch, cpus, freemem, platform, release, totalmem, uptime } from 'node:os'
 import type { AuditBroker, AuditDeviceStatus } from '../audit/index.ts'
 import type { FactsPort } from '../engines/system/index.ts'
@@ -20,17 +20,17 @@ interface FactSources {
   readonly versions: Setting<readonly InstalledVersion[]>
   readonly config: JsonObject
   readonly now: () => number
-  /** The monotonic clock used for the request durations in `activity`. */
+  /** For the times of `activity`. */
   readonly elapsed: () => number
 }
 
 export interface InstalledVersion {
   readonly version: string
-  /** When this version first ran on the store, in Unix milliseconds. */
+  /** Unix milliseconds. */
   readonly installed: number
 }
 
-/** Counting tokens scans every token key, so monitoring endpoints recount at most this often. */
+/** Counting goes over the keys of every token: not more often than this for whoever only watches. */
 const COUNT_EVERY_MS = 60_000
 
 export function createFacts({
@@ -89,7 +89,7 @@ function hostFacts(): JsonObject {
   }
 }
 
-/** Appends the current version to the store's version history (oldest first), if it has changed. */
+/** Every version that has served this store, the oldest first. */
 export async function noteVersion(versions: Setting<readonly InstalledVersion[]>, installed: number): Promise<void> {
   if (versions.get().at(-1)?.version === VAULT_VERSION) return
   await versions.change((before) => [...before, { version: VAULT_VERSION, installed }])

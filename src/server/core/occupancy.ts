@@ -1,13 +1,13 @@
 /**
- * Counts the in-flight requests of a session, so that its audit devices are closed only after the last entry is
- * written. For example, the request that seals the server must still log its own response.
+ * How many requests are inside a session, so that its audit devices close after the last entry and not before: the
+ * request that seals the server still has its own answer to record.
  */
 export class Occupancy {
   readonly #onEmpty: () => void
   #inside = 0
   #ended = false
 
-  /** `onEmpty` is called once, when the session has ended and no requests are in flight. */
+  /** `onEmpty` is called once, when the session has ended and nobody is inside any more. */
   constructor(onEmpty: () => void) {
     this.#onEmpty = onEmpty
   }
@@ -25,7 +25,7 @@ export class Occupancy {
     if (this.#ended && this.#inside === 0) this.#onEmpty()
   }
 
-  /** Marks the session as ended. No new requests start after this. */
+  /** Nobody enters any more. */
   end(): void {
     this.#ended = true
     if (this.#inside === 0) this.#onEmpty()

@@ -1,4 +1,4 @@
-/** Implements the interface that the system backend uses to access the core (`engines/system/host.ts`). */
+/** The core as the system backend sees it (`engines/system/host.ts`). */
 import { createHash, randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import type { Lockout } from '../auth/lockout.ts'
@@ -47,9 +47,9 @@ interface SystemParts {
   readonly now: () => number
 }
 
-/** Server-level settings and operations that the system backend can use. */
+/** What the system backend may do to the server itself. */
 interface ServerPowers {
-  /** The system-wide lease TTLs. */
+  /** The system's own. */
   readonly leaseTtl: LeaseTtl
   readonly seal: () => Promise<void>
   readonly snapshots: SnapshotsPort
@@ -59,14 +59,14 @@ interface ServerPowers {
   readonly loggers: LoggersPort | undefined
 }
 
-/** Server information that stays the same across seal and unseal. */
+/** What does not change from one unsealing to the next. */
 export interface About {
-  /** The server's start time, in Unix milliseconds. */
+  /** Unix milliseconds. */
   readonly started: number
-  /** The host program's version, or empty if none was provided. */
+  /** Of the program; empty where nobody said it. */
   readonly version: string
   readonly storageType: string
-  /** Returns the current listener addresses. */
+  /** Where it listens by now. */
   readonly listeners: () => readonly string[]
 }
 
@@ -121,7 +121,7 @@ export function createSystemHost(
       await mounts.move(from, to, () => tokens.revokeByPath(from))
       await rateLimits.mountMoved(from, to)
       tokens.moveRenewals(from, to)
-      // Revoke again, to catch tokens from logins that were in flight during the move.
+      // Logins that were under way.
       await tokens.revokeByPath(from)
     },
     status: {
@@ -190,11 +190,10 @@ function authsPort(mounts: MountTable, tokens: TokenStore, rateLimits: RateLimit
       return mounts.enable({ ...mount, path: `auth/${mount.path}`, class: 'auth' })
     },
     async disable(path) {
-      // Revoke the tokens before removing the mount. In the other order, a crash between the steps would leave them
-      // valid.
+      // First: after a crash in between, nobody would ever end them.
       const endTokens = (): Promise<void> => tokens.revokeByPath(`auth/${path}`)
       await mounts.disable(`auth/${path}`, 'token credential backend cannot be disabled', endTokens)
-      // Revoke again, to catch tokens from logins that were in flight.
+      // Logins that were under way.
       await endTokens()
       await rateLimits.mountMoved(`auth/${path}`, undefined)
     },

@@ -1,32 +1,31 @@
-/** Listener settings: where the server listens, and the TLS options and limits of each listener. */
+/** Where the server listens, and what each place asks of a connection. */
 import type { ForwardedFor } from './forwarded.ts'
 import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3'
 
 export interface TlsSettings {
-  /** The server certificate followed by any intermediate certificates, in PEM format. */
+  /** PEM: the server's certificate, then those between it and its authority. */
   readonly certificate: Buffer
-  /** The private key in PEM format, without a passphrase. */
+  /** PEM, without a passphrase. */
   readonly key: Buffer
   /** Default TLSv1.2. */
   readonly minVersion?: TlsVersion | undefined
-  /** Default: the newest supported version. */
+  /** Default: the newest there is. */
   readonly maxVersion?: TlsVersion | undefined
   /**
-   * Whether to request a client certificate. With `ask` (the default), clients can connect without a certificate or
-   * with an untrusted one, and the certificate is only validated when it is used to log in. With `require`, the
-   * handshake fails unless `clientAuthority` signed the certificate.
+   * Default `ask`: whoever has none, or one that nobody vouches for, still connects, and what it is worth is judged
+   * where somebody logs in with it. `require` ends the handshake unless `clientAuthority` signed it.
    */
   readonly clientCertificate?: 'none' | 'ask' | 'require' | undefined
-  /** The CA certificate for verifying client certificates, in PEM format. */
+  /** PEM. */
   readonly clientAuthority?: Buffer | undefined
 }
 
 interface Limits {
-  /** The maximum request body size, in bytes. Default 32 MiB. */
+  /** Largest body, in bytes. Default 32 MiB. */
   readonly maxBodyBytes?: number | undefined
-  /** The timeout in ms for receiving a request, and again for handling it. Default 90,000. */
+  /** For one request, in ms: to arrive, and then to be answered. Default 90,000. */
   readonly requestTimeoutMs?: number | undefined
   /** How long a connection may wait for its next request, in ms. Default 65,000. */
   readonly idleTimeoutMs?: number | undefined
@@ -35,32 +34,32 @@ interface Limits {
 export interface TcpListener extends Limits {
   readonly kind: 'tcp'
   readonly host: string
-  /** Use 0 to pick a free port. */
+  /** 0 picks a free one. */
   readonly port: number
-  /** If omitted, the listener serves plain HTTP. */
+  /** Plain HTTP without it. */
   readonly tls?: TlsSettings | undefined
-  /** Whether `sys/metrics` can be read without a token on this listener. Default: false. */
+  /** Whether `sys/metrics` needs no token here. Default: it does. */
   readonly openMetrics?: boolean | undefined
-  /** If omitted, X-Forwarded-For is ignored and the socket address is used. */
+  /** Without it the header counts for nothing: the address of the socket does. */
   readonly forwardedFor?: ForwardedFor | undefined
 }
 
 export interface UnixListener extends Limits {
   readonly kind: 'unix'
   readonly path: string
-  /** The file mode of the socket. Default 0600. */
+  /** Default 0600. */
   readonly mode?: number | undefined
-  /** The owner of the socket file. Defaults to the user and group of this process. */
+  /** Default: this process's own. */
   readonly uid?: number | undefined
   readonly gid?: number | undefined
 }
 
 export type Listener = TcpListener | UnixListener
 
-/** Thrown when a listener cannot be opened. The message never contains key material. */
+/** A listener cannot be opened. Its messages hold no piece of a key. */
 export class ListenError extends CodedError<'listen-port-taken' | 'listen-refused' | 'listen-tls'> {}
 
-/** Formats a listener's address: `127.0.0.1:8200`, `[::1]:8200` or a socket path. */
+/** `127.0.0.1:8200`, `[::1]:8200` or the path of a socket. */
 export function placeOf(listener: Listener): string {
   if (listener.kind === 'unix') return listener.path
   return `${listener.host.includes(':') ? `[${listener.host}]` : listener.host}:${listener.port}`

@@ -1,7 +1,4 @@
-/**
- * A token bucket that limits how often a client may do something costly: a burst of `atOnce`, then `eachSecond` per
- * second. Pure.
- */
+/** How often somebody may do what costs more than it should: so often at once, and so often a second after that. Pure. */
 export interface PatienceLimits {
   readonly atOnce: number
   readonly eachSecond: number
@@ -12,17 +9,14 @@ export class Patience {
   #left: number
   #at: number
 
-  /** `now` is in Unix milliseconds. */
+  /** `now` in unix milliseconds. */
   constructor(limits: PatienceLimits, now: number) {
     this.#limits = limits
     this.#left = limits.atOnce
     this.#at = now
   }
 
-  /**
-   * Takes one token, or returns false if none is left. A rejected call costs nothing. If the clock goes backwards, no
-   * tokens are added.
-   */
+  /** False when it was once too often; that counts for nothing later. A clock that goes back gives nothing. */
   strike(now: number): boolean {
     const { atOnce, eachSecond } = this.#limits
     const passed = Math.max(0, now - this.#at) / 1000

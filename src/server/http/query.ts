@@ -1,4 +1,4 @@
-/** Parses the query string into request data and the `list` and `scan` flags, which select the operation. */
+/** The query as request data, and the switches among it that choose the operation. */
 import type { JsonObject, JsonValue } from '../../base/json/json.ts'
 
 export type Query =
@@ -8,10 +8,7 @@ export type Query =
 const TRUE = new Set(['1', 't', 'T', 'TRUE', 'true', 'True'])
 const FALSE = new Set(['0', 'f', 'F', 'FALSE', 'false', 'False'])
 
-/**
- * Parses a query string, given without the leading `?`. A repeated name becomes a list. `list` and `scan` are removed
- * from the data.
- */
+/** `search` without its question mark. A repeated name gives a list. `list` and `scan` are taken out of the data. */
 export function parseQuery(search: string): Query {
   const data = Object.create(null) as JsonObject
   const switches = { list: false, scan: false }

@@ -1,13 +1,13 @@
 /**
- * Streams a binary response to the client, with backpressure.
+ * An answer of bytes onto the wire, no faster than the client takes it.
  *
- * Invariant: the source iterator is always closed, so that it can release its resources. If the response cannot be
- * completed, the connection is aborted, so the client never mistakes a truncated response for a complete one.
+ * Invariant: however it ends, whoever makes the bytes is told, so that what is held for them is let go. An answer that
+ * could not be finished is cut off: the client sees a broken transfer, never a short one that looks whole.
  */
 import type { Writable } from 'node:stream'
 import type { ByteStream } from '../logical/index.ts'
 
-/** The writable response, for either HTTP version. */
+/** The answering side of a request, of either HTTP version. */
 export interface Sink extends Writable {
   readonly headersSent: boolean
   setTimeout(ms: number, then?: () => void): unknown
@@ -16,14 +16,11 @@ export interface Sink extends Writable {
 export interface StreamRules {
   /** Sends status and headers. */
   readonly begin: () => void
-  /** How long the client may stop reading before the response is aborted, in ms. */
+  /** How long a client may take nothing, in ms. */
   readonly stallMs: number
 }
 
-/**
- * Sends a stream as the response. Rejects if the source throws. If that happens before the first chunk, the caller can
- * still send a different response.
- */
+/** Rejects with what the maker of the bytes throws; before the first byte there is still time for another answer. */
 export async function sendStream(sink: Sink, { chunks }: ByteStream, { begin, stallMs }: StreamRules): Promise<void> {
   const bytes = chunks[Symbol.asyncIterator]()
   try {
@@ -35,7 +32,7 @@ export async function sendStream(sink: Sink, { chunks }: ByteStream, { begin, st
       if (!sink.write(next.value)) await drained(sink)
       next = await bytes.next()
     }
-    // Clear the stall timeout, so that a keep-alive connection gets the normal idle timeout.
+    // A connection that is kept may wait for its next request as long as any other.
     sink.setTimeout(0)
     sink.end()
   } catch (error) {
@@ -46,7 +43,7 @@ export async function sendStream(sink: Sink, { chunks }: ByteStream, { begin, st
   }
 }
 
-/** Resolves when the sink has drained or closed. */
+/** When there is room again, or nobody to send to. */
 function drained(sink: Writable): Promise<void> {
   return new Promise((resolve) => {
     const settle = (): void => {

@@ -1,18 +1,15 @@
-/** Streams a request body that may be too large to fit in memory. */
+/** A body that is handed on as it comes, because it may be larger than memory. */
 import type { Readable } from 'node:stream'
 import { invalidRequest, LogicalError } from '../logical/index.ts'
 
-/** The maximum snapshot size (8 GiB) plus an allowance for archive overhead. */
+/** 8 GiB, the most that a snapshot can hold, and what packing it may add. */
 export const MAX_UPLOAD_BYTES: number = 8 * 1024 ** 3 + 64 * 1024 ** 2
 
-/**
- * Yields the chunks of a request body as they arrive.
- * @throws {LogicalError} during iteration: 413 if the body exceeds `maxBytes`, 400 if the client disconnects
- */
+/** @throws {LogicalError} 413 beyond `maxBytes`, 400 when the client goes away; while it is read */
 export async function* uploadOf(body: Readable, maxBytes: number): AsyncGenerator<Uint8Array> {
   let size = 0
   try {
-    // Keep the connection open if the consumer stops reading early, because the response still has to be sent.
+    // Whoever stops reading still has an answer to send on this connection.
     for await (const chunk of body.iterator({ destroyOnReturn: false })) {
       const bytes = chunk as Buffer
       size += bytes.length
@@ -21,6 +18,6 @@ export async function* uploadOf(body: Readable, maxBytes: number): AsyncGenerato
     }
   } catch (error) {
     if (error instanceof LogicalError) throw error
-    throw invalidRequest('incomplete request body: the client closed the connection')
+    throw invalidRequest('the body was cut off: the client closed the connection')
   }
 }

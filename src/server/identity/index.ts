@@ -1,17 +1,17 @@
 /**
- * Identity entities. An entity represents everyone who logs in under one name at one auth mount. Only the parts that
- * logins and policy templates need are implemented.
+ * Entities: who is behind the logins of one name at one auth mount (as much of them as logins and the templates of
+ * policies need).
  *
- * Invariant: each login name (as normalized by the auth method) maps to the same entity for as long as its mount exists
- * (S54). The entity is created on the first login and stored before the token that refers to it.
+ * Invariant: a name, as the auth method spells it, has one entity for as long as its mount is there (S54): made by its
+ * first login, stored before the token that carries it, the same ever after.
  *
- * The rest of Vault's identity engine is not implemented. Entities cannot be viewed, merged, disabled or given policies
- * or metadata, and there are no groups.
+ * Left out: everything else of Vault's identity engine. Entities cannot be seen, merged, disabled or given policies or
+ * metadata, and there are no groups.
  *
  *     alias/<accessor of the mount>/<SHA-256 of the name>   { "version": 1, "name", "entity": <id> }
  *     entity/<id>                  { "version": 2, "name", "creationTime": <unix ms>, "aliases": [{ "accessor", "name" }] }
  *
- * A version 1 entity record does not list its aliases, so they are found by scanning all aliases.
+ * Version 1 of an entity has no aliases; they are looked for among all.
  */
 import { createHash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
@@ -20,22 +20,22 @@ import type { LoginName } from '../logical/index.ts'
 import type { Storage, Write } from '../storage/index.ts'
 
 export interface EntitiesOptions {
-  /** A storage view used only for entities. */
+  /** A view of its own. */
   readonly storage: Storage
   /** Unix milliseconds. */
   readonly now: () => number
   readonly uuid: () => string
 }
 
-/** The maximum number of entities and login names to cache in memory. */
+/** Names whose entity is kept in memory. */
 const CACHED = 10_000
 const ALIAS_VERSION = 1
 const ENTITY_VERSION = 2
 
-/** An entity as seen by policy templates. The same object is reused until the entity changes. */
+/** An entity as policies speak of it. The same object until something of it changes. */
 export interface Entity {
   readonly id: string
-  /** A generated name such as `entity_3f9a01bc`, in the format that Vault uses for unnamed entities. */
+  /** `entity_3f9a01bc`, as Vault names those that nobody named. */
   readonly name: string
   readonly metadata: Readonly<Record<string, string>>
   readonly aliases: readonly EntityAlias[]
@@ -44,7 +44,7 @@ export interface Entity {
 export interface EntityAlias {
   readonly mountAccessor: string
   readonly id: string
-  /** The login name, as normalized by the auth method. */
+  /** As the auth method spells it. */
   readonly name: string
   readonly metadata: Readonly<Record<string, string>>
   readonly customMetadata: Readonly<Record<string, string>>
@@ -64,16 +64,13 @@ export class Entities {
     return this.#options.storage.count('entity/')
   }
 
-  /** Returns the entity ID for a login name, creating the entity on the first login. */
+  /** The id of the name's entity, made now if it is the first login. */
   of(name: LoginName): string | Promise<string> {
     const key = aliasKey(name)
     return this.#find(key) ?? this.#turns.run(key, () => this.#find(key) ?? this.#make(key, name))
   }
 
-  /**
-   * Returns the entity, or `undefined` if the ID is empty or unknown.
-   * @throws {IdentityRecordError} if the stored record cannot be read
-   */
+  /** `undefined` for the empty id, and for one that nobody has. @throws {IdentityRecordError} when it cannot be read */
   byId(id: string): Entity | undefined {
     if (id === '') return undefined
     const known = this.#entities.get(id)
@@ -85,7 +82,7 @@ export class Entities {
       id,
       name,
       metadata: NOTHING,
-      // Omit aliases whose mount has been removed.
+      // An alias of a mount that is gone is none any more.
       aliases: (aliases ?? this.#aliasesOf(id)).filter((alias) => this.#find(aliasKey(alias)) === id).map(showAlias),
       groups: [],
     }
@@ -93,7 +90,7 @@ export class Entities {
     return entity
   }
 
-  /** Deletes the aliases of a removed mount. The entities are kept, because the audit log refers to them. */
+  /** The names of a mount that is gone. Their entities stay, as the audit log speaks of them. */
   async forgetMount(accessor: string): Promise<void> {
     const prefix = `alias/${accessor}/`
     const keys = this.#options.storage.list(prefix).map((name) => prefix + name)
@@ -142,15 +139,12 @@ export class Entities {
   }
 }
 
-/** Thrown when a stored entity or alias cannot be read. The login then fails. */
+/** What lies in the store cannot be read as a name's entity. Nothing is guessed: the login fails. */
 export class IdentityRecordError extends Error {
   readonly code = 'identity-record'
 }
 
-/**
- * Returns the storage key of an alias. The name is hashed because it may be too long for a key and may contain any
- * character.
- */
+/** A name may be longer than a storage key, and hold anything. */
 function aliasKey({ accessor, alias }: LoginName): string {
   return `alias/${accessor}/${createHash('sha256').update(alias).digest('hex')}`
 }
@@ -171,7 +165,7 @@ function showAlias(alias: LoginName): EntityAlias {
   }
 }
 
-/** Derives a UUID-shaped ID from the mount and name, so the ID is stable without being stored. */
+/** In the form of a UUID; follows from mount and name, so it is the same for good without being stored. */
 function aliasId(alias: LoginName): string {
   const hex = createHash('sha256')
     .update(`alias id ${aliasKey(alias)}`)
@@ -186,7 +180,7 @@ function decodeAlias(bytes: Uint8Array): { readonly name: string; readonly entit
   return alias
 }
 
-/** Decodes a stored entity. `aliases` is `undefined` for a version 1 record. */
+/** `aliases` is `undefined` in version 1. */
 function decodeEntity(bytes: Uint8Array): { readonly name: string; readonly aliases: LoginName[] | undefined } {
   const { version, name, aliases } = JSON.parse(Buffer.from(bytes).toString('utf8')) as {
     version: number

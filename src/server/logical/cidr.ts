@@ -1,9 +1,8 @@
 /**
- * CIDR blocks that a token or secret ID is bound to.
+ * Networks (CIDR blocks) that a token or a secret-id is bound to.
  *
- * Invariant: an IPv4 address and its IPv4-mapped IPv6 form are treated as the same address, both in blocks and as
- * client addresses (S51). An address without a prefix is a single-address block. An unparsable value matches nothing,
- * so a malformed restriction never grants access.
+ * Invariant: an IPv4 address and the same address mapped into IPv6 are one address, in blocks and in sources (S51). A
+ * bare address is a block of one. What cannot be read matches nothing: a restriction never opens by being odd.
  */
 import { isIPv4, isIPv6 } from 'node:net'
 import { invalidRequest } from './errors.ts'
@@ -16,24 +15,21 @@ interface Network {
 }
 
 const BITS = { 4: 32, 6: 128 } as const
-/** The prefix of IPv4-mapped IPv6 addresses, `::ffff:0:0/96`. */
+/** `::ffff:0:0/96`, where IPv6 holds the IPv4 addresses. */
 const MAPPED_HIGH = 0xffffn
 
-/**
- * Returns true if the address is in one of the blocks. An empty list matches nothing, so callers must first check
- * whether there is a restriction.
- */
+/** Whether a source address lies in one of the blocks. An empty list allows nobody: ask before whether there is a rule. */
 export function cidrsAllow(cidrs: readonly string[], address: string): boolean {
-  // Strip the interface suffix of a link-local address, as in `fe80::1%eth0`.
+  // A link-local peer carries its interface: `fe80::1%eth0`.
   const source = parseNetwork(address.replace(/%.*$/, ''))
   return source !== undefined && source.prefix === BITS[source.family] && isWithinAny(source, cidrs)
 }
 
 /**
- * Validates CIDR blocks and returns them in canonical form: host bits cleared, IPv6 shortened, and mapped IPv4 as plain
- * IPv4. No prefix is added to a bare address, so it reads back as it was written.
+ * Checked, in canonical spelling: host bits cleared, IPv6 in its short form, mapped IPv4 as IPv4. A bare address stays
+ * bare, so that a block reads back as it was written.
  *
- * @throws {LogicalError} 400 if a value is not a valid CIDR block
+ * @throws {LogicalError} 400 when one of them is no block
  */
 export function parseCidrs(texts: readonly string[]): readonly string[] {
   return texts.map((text) => {
@@ -44,7 +40,7 @@ export function parseCidrs(texts: readonly string[]): readonly string[] {
   })
 }
 
-/** Returns true if every inner block is fully contained in one of the outer blocks. */
+/** Whether every inner block lies whole in one of the outer blocks. */
 export function cidrsWithin(inner: readonly string[], outer: readonly string[]): boolean {
   return inner.every((text) => {
     const network = parseNetwork(text)
@@ -89,7 +85,7 @@ function readIPv4(text: string): bigint {
   return text.split('.').reduce((address, part) => (address << 8n) | BigInt(part), 0n)
 }
 
-/** Parses an IPv6 address that has already been validated. */
+/** `text` is known to be an address. */
 function readIPv6(text: string): bigint {
   const dotted = /[^:]*\.[^:]*$/.exec(text)?.[0]
   const low = dotted === undefined ? undefined : readIPv4(dotted)

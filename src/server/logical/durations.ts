@@ -1,33 +1,33 @@
 /**
- * Latency statistics: the total count and sum since startup, and a summary of a recent window.
+ * How long something takes, as a summary: how often and how long in all since the start, and what it was like lately.
  *
- * Recording a duration takes constant time and allocates nothing. The recent window consists of two halves, each with a
- * histogram whose buckets grow by 5%, so quantiles are accurate to 2.5%.
+ * Noting one costs the same however many there were and makes no object: lately is a window of two halves, and the times
+ * in each are counted in buckets that grow by a twentieth, so that a quantile is right to 2.5 %.
  */
 
-/** Latency statistics. All values except counts are in ms. */
+/** In ms, but for counts. */
 export interface DurationSummary {
   readonly count: number
   readonly sum: number
   readonly lately: {
-    /** The length of the recent window. At least 1. */
+    /** How long that is, at least 1. */
     readonly over: number
     readonly count: number
     readonly sum: number
-    /** The shortest duration. This and the next three fields are 0 if the window is empty. */
+    /** 0 where there is none, as the next three. */
     readonly least: number
     readonly most: number
     readonly mean: number
     readonly deviation: number
-    /** Returns a quantile, such as `quantile(0.99)`, or NaN if the window is empty. */
+    /** How long most took: `quantile(0.99)`. NaN where there is none. */
     quantile(share: number): number
   }
 }
 
-/** Half the length of the recent window, in ms. */
+/** Half of what is lately, in ms. */
 export const HALF_MS = 10_000
 const GROWTH = Math.log(1.05)
-/** The histogram's lower bound, in ms. Shorter durations go into the first bucket. */
+/** Shorter ones count as long as this, in ms. */
 const SHORTEST = 0.001
 const BUCKETS = Math.ceil(Math.log(1e9) / GROWTH)
 
@@ -57,10 +57,7 @@ export class Durations {
   #now = new Half()
   #before = new Half()
 
-  /**
-   * Records an operation that took `ms` and finished at `at`. Both are in ms and must come from the same monotonic
-   * clock.
-   */
+  /** Something took `ms` and ended at `at`: both of one clock that never goes back, in ms. */
   note(ms: number, at: number): void {
     this.#turn(at)
     const half = this.#now
@@ -114,7 +111,7 @@ export class Durations {
   }
 }
 
-/** Returns the midpoint of the bucket that contains the sample with the given rank. */
+/** The middle of the bucket in which the `rank`th lies. */
 function quantileOf(buckets: Uint32Array, rank: number): number {
   let seen = 0
   const found = buckets.findIndex((count) => {

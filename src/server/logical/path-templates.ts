@@ -1,14 +1,11 @@
 /**
- * Converts a route pattern into readable path templates: `mounts\/(?<path>.+?)\/tune` becomes `mounts/{path}/tune`.
+ * A route's pattern as people write paths: `mounts\/(?<path>.+?)\/tune` is `mounts/{path}/tune`.
  *
- * Only the regex syntax that the route tables use is supported: literals, named groups, groups of alternatives, and `?`
- * after a group or a trailing slash. A test checks that every route table stays within this subset.
+ * Of regular expressions it knows what the tables of routes use: literals, named groups, groups of alternatives, and `?`
+ * behind a group or a closing slash. A test holds that every table keeps to that.
  */
 
-/**
- * Returns one template for each combination of optional parts and alternatives.
- * @throws {SyntaxError} if the pattern uses unsupported syntax
- */
+/** One template for each way through optional parts and alternatives. @throws {SyntaxError} for anything else */
 export function pathTemplates(pattern: RegExp): string[] {
   const reader = new PatternReader(pattern.source)
   const templates = reader.alternatives()
@@ -39,7 +36,7 @@ class PatternReader {
     while (this.#at < this.#source.length && !/[|)]/.test(this.#source.charAt(this.#at))) {
       const atom = this.#atom()
       const optional = this.#accept('?')
-      // An optional trailing slash does not produce a separate template.
+      // With or without its closing slash, a path is the same one to people.
       const ways = optional ? (atom.length === 1 && atom[0] === '/' ? [''] : ['', ...atom]) : atom
       templates = templates.flatMap((before) => ways.map((way) => before + way))
     }
@@ -61,7 +58,7 @@ class PatternReader {
     return /[\w/-]/.test(literal) ? [literal] : this.#fail()
   }
 
-  /** Reads a named group and returns `{name}`. The group's contents are skipped. */
+  /** What a named group takes does not matter, only where it ends. */
   #named(): string {
     const end = this.#source.indexOf('>', this.#at)
     const name = this.#source.slice(this.#at, end)
@@ -92,8 +89,6 @@ class PatternReader {
   }
 
   #fail(): never {
-    throw new SyntaxError(
-      `cannot convert pattern ${this.#source} to a path template: unsupported syntax at offset ${this.#at}`,
-    )
+    throw new SyntaxError(`the pattern ${this.#source} has at ${this.#at} what no path template can say`)
   }
 }

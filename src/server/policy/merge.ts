@@ -1,7 +1,7 @@
 /**
- * Merges the rules that a caller's policies have for the same path into one rule.
+ * Rules for the same path, from all of a caller's policies, become one.
  *
- * Invariant: the order of the policies does not matter, and `deny` in any of them overrides every other capability.
+ * Invariant: the order of the policies does not matter, and `deny` in any of them leaves nothing but `deny`.
  */
 import type { JsonValue } from '../../base/json/json.ts'
 import { parsePattern, type PathPattern, patternKey } from './pattern.ts'
@@ -10,7 +10,7 @@ import { expandTemplate, type TemplateSubject } from './template.ts'
 
 export interface MergedRule {
   readonly pattern: PathPattern
-  /** Maps each capability to the policies that grant it. Contains only `deny` if any policy denies the path. */
+  /** Which policies grant a capability. Holds only `deny` when any of them denies. */
   readonly granted: Map<Capability, Set<string>>
   readonly allowed: Map<string, readonly JsonValue[]>
   readonly denied: Map<string, readonly JsonValue[]>
@@ -23,14 +23,11 @@ export interface MergedRule {
 
 interface MergedRules {
   readonly rules: readonly MergedRule[]
-  /** The earliest upcoming `expiration` in Unix milliseconds, or infinity if there is none. */
+  /** Unix milliseconds up to which the rules hold: the first `expiration` ahead, infinity without one. */
   readonly validUntil: number
 }
 
-/**
- * Merges the rules of all policies by path. Drops rules that have expired at `now` (Unix milliseconds) and templated
- * paths that cannot be resolved for the subject.
- */
+/** Drops rules that have expired at `now` (unix milliseconds) and paths that cannot be resolved for the subject. */
 export function mergePolicies(
   policies: readonly Policy[],
   subject: TemplateSubject | undefined,
@@ -102,7 +99,7 @@ function grant(target: MergedRule, capability: Capability, policy: string): void
   else by.add(policy)
 }
 
-/** Merges parameter value lists. An empty list means any value, so it overrides a list of specific values. */
+/** An empty list, which stands for any value, beats a list of values. */
 function mergeValues(
   target: Map<string, readonly JsonValue[]>,
   added: ReadonlyMap<string, readonly JsonValue[]>,
@@ -114,7 +111,7 @@ function mergeValues(
   }
 }
 
-/** Returns the smaller of two limits, where 0 means no limit. */
+/** The smaller of two bounds, where 0 is no bound. */
 function smallerBound(a: number, b: number): number {
   return a === 0 || b === 0 ? a + b : Math.min(a, b)
 }

@@ -1,8 +1,8 @@
 /**
- * Parses password policies and generates passwords from them. Pure: the source of random bytes is passed in.
+ * Password policies: text -> rules -> passwords. Pure; random bytes are an argument.
  *
- * Invariant: every character is drawn without bias, and generation takes bounded time. After a fixed number of random
- * passwords fail the rules, a password is constructed to satisfy them.
+ * Invariant: every character is drawn without bias, and making a password is bounded work: one that is drawn at random
+ * and misses a rule is thrown away a few times, then one is put together that meets them all.
  */
 import { HclSyntaxError, parseSyntax, type SyntaxEntry, type SyntaxNode, type SyntaxObject } from '../hcl/index.ts'
 
@@ -12,29 +12,26 @@ export interface PasswordPolicy {
 }
 
 interface CharsetRule {
-  /** The distinct characters, one code point each. */
+  /** Each once, by code point. */
   readonly charset: readonly string[]
   readonly minChars: number
 }
 
 const MIN_LENGTH = 4
 const MAX_LENGTH = 100
-/** The maximum number of distinct characters across all rules. */
+/** Distinct characters of all rules. */
 const MAX_CHARACTERS = 1000
 const MAX_RULES = 100
-/** The maximum policy length, in characters. It is limited because every password request parses the policy. */
+/** In characters: whoever may ask for a password makes the server read the policy. */
 const MAX_POLICY_LENGTH = 64 * 1024
 const DRAWS = 50
 
-/** Thrown for an invalid password policy. The message is meant for the policy's author. */
+/** What is wrong with a policy, for whoever wrote it. */
 export class PasswordPolicyError extends Error {
   readonly code = 'password-policy'
 }
 
-/**
- * Parses a password policy in HCL or JSON: a `length`, and `rule "charset"` blocks with `charset` and `min-chars`.
- * @throws {PasswordPolicyError}
- */
+/** HCL or JSON: `length`, and blocks `rule "charset"` with `charset` and `min-chars`. @throws {PasswordPolicyError} */
 export function parsePasswordPolicy(text: string): PasswordPolicy {
   if (text.length > MAX_POLICY_LENGTH) refuse(`invalid password policy: longer than ${MAX_POLICY_LENGTH} characters`)
   const document = readSyntax(text)
@@ -57,7 +54,7 @@ export function parsePasswordPolicy(text: string): PasswordPolicy {
   return { length, rules }
 }
 
-/** Generates a password that satisfies the policy. `random` returns the requested number of random bytes. */
+/** `random` gives so many bytes. */
 export function generatePassword({ length, rules }: PasswordPolicy, random: (bytes: number) => Uint8Array): string {
   const draw = drawing(random)
   const all = unionOf(rules)
@@ -81,7 +78,7 @@ export function generatePassword({ length, rules }: PasswordPolicy, random: (byt
   return password
 }
 
-/** Returns a function that picks a uniformly random element from a list of at most 65,536 elements. */
+/** One of a list of at most 65,536, each as likely as the others. */
 function drawing(random: (bytes: number) => Uint8Array): <T>(from: readonly T[]) => T {
   let bytes: Uint8Array = new Uint8Array(0)
   let at = 0
@@ -98,7 +95,7 @@ function drawing(random: (bytes: number) => Uint8Array): <T>(from: readonly T[])
     let number = next()
     while (number >= fair) number = next()
     const [chosen] = from.slice(number % from.length, (number % from.length) + 1)
-    if (chosen === undefined) throw new Error('cannot pick from an empty list')
+    if (chosen === undefined) throw new Error('nothing to draw from')
     return chosen
   }
 }
@@ -129,17 +126,17 @@ function readCharset({ entries }: SyntaxObject): CharsetRule {
   for (const entry of entries) {
     if (entry.key === 'charset') charset = [...new Set(textOf(entry))]
     else if (entry.key === 'min-chars') minChars = wholeOf(entry)
-    else refuse(`invalid password policy: unknown key ${JSON.stringify(entry.key)} in a charset rule`)
+    else refuse(`invalid password policy: unknown key ${JSON.stringify(entry.key)} of a charset`)
   }
   if (charset.length === 0) refuse('invalid password policy: no charset specified')
   if (!charset.every((character) => /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u.test(character)))
-    refuse('invalid password policy: a charset contains non-printable characters')
+    refuse('invalid password policy: a charset holds what cannot be printed')
   return { charset, minChars }
 }
 
 function objectsOf(node: SyntaxNode): SyntaxObject[] {
   if (node.kind === 'list') return node.items.flatMap(objectsOf)
-  return node.kind === 'object' ? [node] : refuse('invalid password policy: a rule must be a block')
+  return node.kind === 'object' ? [node] : refuse('invalid password policy: a rule is a block')
 }
 
 function wholeOf({ key, value }: SyntaxEntry): number {
@@ -148,7 +145,7 @@ function wholeOf({ key, value }: SyntaxEntry): number {
 }
 
 function textOf({ key, value }: SyntaxEntry): string {
-  return value.kind === 'string' ? value.value : refuse(`invalid password policy: ${key} must be a string`)
+  return value.kind === 'string' ? value.value : refuse(`invalid password policy: ${key} must be a text`)
 }
 
 function refuse(reason: string): never {

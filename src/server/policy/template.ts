@@ -1,17 +1,14 @@
 /**
- * Policy templates: `{{…}}` in a rule path is replaced with a value from the caller's identity.
+ * `{{…}}` in rule paths: who the caller is, written into the path.
  *
- * Policies are stored unexpanded and are expanded per caller when an ACL is compiled. A path that cannot be resolved
- * (no entity, unknown key, or not a member of the group) is dropped. The other paths still apply.
+ * A policy is kept unexpanded and expanded for one caller when an ACL is compiled. A path that cannot be resolved (no
+ * entity, no such key, not a member of the group) is dropped, the other paths stay.
  *
- * Invariant (S6): a substituted value never broadens a path. If a value is empty or contains `*`, `+` or `/`, the path
- * is dropped. This cannot be disabled.
+ * Invariant (S6): a resolved value never widens a path. One that is empty or holds `*`, `+` or `/` drops the path.
+ * There is no option to switch that off.
  */
 
-/**
- * An immutable snapshot of the caller's identity. It is the ACL cache key, so any change to the entity or its groups
- * must create a new object.
- */
+/** An immutable picture of the caller. A change of the entity or its groups makes a new object: ACLs are cached by it. */
 export interface TemplateSubject {
   readonly id: string
   readonly name: string
@@ -45,9 +42,9 @@ export class TemplateError extends Error {
 }
 
 /**
- * Parses a templated path, or returns `undefined` if the path has no template. As in Vault, an unknown but well-formed
- * selector is accepted and never resolves.
- * @throws {TemplateError} if the braces are unbalanced
+ * `undefined` for a path without braces. A well-formed selector that Vault does not know is accepted, as Vault does; it
+ * resolves for nobody.
+ * @throws {TemplateError} when the braces do not pair up.
  */
 export function parseTemplate(path: string): PathTemplate | undefined {
   if (!path.includes('{{') && !path.includes('}}')) return undefined
@@ -62,7 +59,7 @@ export function parseTemplate(path: string): PathTemplate | undefined {
   return { kind: 'template', parts }
 }
 
-/** Expands a template for the caller. Returns `undefined` if the path must be dropped. */
+/** The path for this caller, `undefined` when it must be dropped. */
 export function expandTemplate(template: PathTemplate, subject: TemplateSubject | undefined): string | undefined {
   if (subject === undefined) return undefined
   let path = ''
@@ -119,7 +116,7 @@ function groupSelector(text: string, identify: (group: TemplateGroup) => string)
   return (subject) => firstOf(subject.groups, (group) => identify(group) === name, read)
 }
 
-/** Returns a function that reads `id`, `name` or a key from one of the maps. */
+/** `id`, `name`, or a key of one of the maps. */
 function fieldReader<T extends { readonly id: string; readonly name: string }>(
   text: string,
   maps: readonly (readonly [prefix: string, read: (thing: T) => Readonly<Record<string, string>>])[],
@@ -142,7 +139,7 @@ function firstOf<T>(
   return thing === undefined ? undefined : read(thing)
 }
 
-/** Reads own keys only, so that `constructor` is an ordinary metadata key (S55). */
+/** Own keys only: `constructor` is an ordinary metadata key (S55). */
 function lookUp(map: Readonly<Record<string, string>>, key: string): string | undefined {
   return Object.hasOwn(map, key) ? map[key] : undefined
 }

@@ -1,15 +1,15 @@
 /**
- * A rate limiter with one token bucket per client.
+ * One limit, counted for each client by itself: a token bucket.
  *
- * The buckets are its only state, and the time is passed in. If the clock goes backwards, no tokens are added.
+ * Pure but for the buckets it keeps: time is an argument. A clock that is set back gives nobody anything.
  */
 import { LRUCache } from 'lru-cache'
 
 export interface Limit {
-  /** The number of requests per interval. This is also the burst size, with a minimum of one. */
+  /** Requests an interval; also how many may come at once, but never fewer than one. */
   readonly rate: number
   readonly intervalSeconds: number
-  /** How long a client is blocked after exceeding the limit. With 0, the client only waits for the bucket to refill. */
+  /** How long a client waits after it went over, beside the refilling. 0: no longer than that. */
   readonly blockIntervalSeconds: number
 }
 
@@ -22,18 +22,13 @@ interface Bucket {
 
 export interface Taken {
   readonly allowed: boolean
-  /** The number of requests that the client can still make right now. */
+  /** Whole requests left now. */
   readonly remaining: number
-  /**
-   * If the request was rejected, the time until the next one is allowed. Otherwise, the time until the bucket is full.
-   * Rounded up to whole seconds.
-   */
+  /** Until the next request is allowed when refused, until the bucket is full when allowed. Whole seconds, rounded up. */
   readonly waitSeconds: number
 }
 
-/**
- * The maximum number of clients tracked per limit. Beyond that, the least recently seen client's bucket is discarded.
- */
+/** Clients remembered for one limit. Beyond that the one unseen for longest starts anew. */
 const MAX_CLIENTS = 100_000
 
 export class Limiter {
@@ -44,12 +39,12 @@ export class Limiter {
     this.#limit = limit
   }
 
-  /** The burst size. */
+  /** Requests that may come at once. */
   get capacity(): number {
     return Math.max(1, this.#limit.rate)
   }
 
-  /** Counts one request. `now` is in Unix milliseconds. */
+  /** Counts one request. `now` in unix milliseconds. */
   take(client: string, now: number): Taken {
     const bucket = this.#refilled(client, now)
     if (now < bucket.blockedUntil) return refused((bucket.blockedUntil - now) / 1000)

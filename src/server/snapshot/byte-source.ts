@@ -1,4 +1,4 @@
-/** Reads a given number of bytes at a time from a stream of chunks. */
+/** Bytes that come in chunks, taken in pieces of a given size. */
 import { damaged } from './errors.ts'
 
 export class ByteSource {
@@ -9,15 +9,12 @@ export class ByteSource {
     this.#chunks = chunks[Symbol.asyncIterator]()
   }
 
-  /**
-   * Yields the next `size` bytes, in pieces as they arrive.
-   * @throws {SnapshotError} if the stream ends first
-   */
+  /** As many as `size`, in as many pieces as they come. @throws {SnapshotError} when there are fewer */
   async *take(size: number): AsyncGenerator<Buffer> {
     let left = size
     while (left > 0) {
       const chunk = await this.#next()
-      if (chunk === undefined) throw damaged('it is truncated')
+      if (chunk === undefined) throw damaged('it is cut off')
       const piece = chunk.subarray(0, left)
       this.#rest = chunk.subarray(piece.length)
       left -= piece.length
@@ -25,14 +22,14 @@ export class ByteSource {
     }
   }
 
-  /** Returns the next `size` bytes as one Buffer. Use it only for small sizes. */
+  /** Into one piece: `size` is small. */
   async takeWhole(size: number): Promise<Buffer> {
     const pieces: Buffer[] = []
     for await (const piece of this.take(size)) pieces.push(piece)
     return Buffer.concat(pieces)
   }
 
-  /** Reads to the end and returns true if only zero padding remains, up to the given number of bytes. */
+  /** Whether nothing but zeros is left, and no more of them than archives are filled up with. Reads to the end. */
   async endsInZeros(most: number): Promise<boolean> {
     let bytes = 0
     for (let chunk = await this.#next(); chunk !== undefined; chunk = await this.#next()) {
@@ -43,7 +40,7 @@ export class ByteSource {
     return true
   }
 
-  /** Closes the underlying stream. */
+  /** Lets go of where the bytes come from. */
   async close(): Promise<void> {
     await this.#chunks.return?.()
   }

@@ -1,6 +1,5 @@
 /**
- * The snapshot's metadata files. `meta.json` describes the archive in plaintext, and `SHA256SUMS` is in the format that
- * `sha256sum -c` checks.
+ * `meta.json`: what the archive holds, in clear; and `SHA256SUMS`, in the form that `sha256sum -c` checks.
  *
  *     {"format":"plenum-snapshot","version":1,"created":"<RFC 3339>","store":{"version":3,"id":"<uuid>"},"entries":n}
  */
@@ -21,7 +20,7 @@ export interface Manifest {
   readonly entries: number
 }
 
-/** `created` is in Unix milliseconds. */
+/** `created` in unix milliseconds. */
 export function encodeManifest(storeId: string, entries: number, created: number): Buffer {
   const stored = {
     format: FORMAT,
@@ -37,19 +36,19 @@ export function encodeManifest(storeId: string, entries: number, created: number
 export function decodeManifest(bytes: Buffer): Manifest {
   const value = parseRecord(bytes.toString('utf8'))
   if (value?.['format'] !== FORMAT) {
-    // The `meta.json` of a Raft snapshot has `Index` and `Term` fields.
+    // Raft's own has Index and Term.
     if (typeof value?.['Index'] === 'number') throw foreign()
-    throw damaged(`${META} is not a Plenum snapshot manifest`)
+    throw damaged(`${META} is not that of a snapshot of Plenum`)
   }
   const store = value['store'] as Readonly<Record<string, unknown>> | null | undefined
   const storeVersion = store?.['version']
   const { version, entries } = value
   if (!isCount(version) || !isCount(storeVersion) || !isCount(entries) || storeVersion < OLDEST_STORE_VERSION)
-    throw damaged(`${META} has missing or invalid fields`)
+    throw damaged(`${META} has fields that are missing or wrong`)
   if (version > VERSION || storeVersion > STORE_VERSION) {
     throw new SnapshotError(
       'snapshot-version',
-      'the snapshot was written by a newer version of Plenum. Nothing was changed. Restore it with that version or later',
+      'the snapshot was written by a later Plenum; nothing was changed; restore it with that one, or a later one still',
     )
   }
   return { storeVersion, entries }
@@ -62,7 +61,7 @@ export function sumsText(sums: Readonly<Record<typeof META | typeof STATE, strin
 function foreign(): SnapshotError {
   return new SnapshotError(
     'snapshot-foreign',
-    'this snapshot is from a Vault or OpenBao cluster and can only be restored to one. Nothing was changed. To copy the secrets from that cluster, run `plenum import vault`',
+    'this is a snapshot of a Vault or OpenBao cluster, which only such a cluster can restore; nothing was changed; bring its secrets over with `plenum import vault`',
   )
 }
 

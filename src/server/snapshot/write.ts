@@ -1,16 +1,15 @@
 /**
- * Writes a snapshot: a point-in-time copy of the encrypted store. It is a compressed archive in the layout that Vault
- * and OpenBao clients expect from `sys/storage/raft/snapshot` (they report an archive without SHA256SUMS.sealed as
+ * A snapshot: the encrypted store at one moment, as a compressed archive in the form that the clients of Vault and
+ * OpenBao expect of `sys/storage/raft/snapshot` (they look for SHA256SUMS.sealed, and call an archive without it
  * incomplete).
  *
- *     meta.json           describes the archive, see manifest.ts
- *     state.bin           every entry exactly as stored (encrypted), see records.ts
- *     SHA256SUMS          checksums of the two files above
- *     SHA256SUMS.sealed   the same checksums, encrypted and authenticated with the store's root key
+ *     meta.json           what it holds, see manifest.ts
+ *     state.bin           every entry of the store as it lies there, encrypted, see records.ts
+ *     SHA256SUMS          of the two above
+ *     SHA256SUMS.sealed   the same text, encrypted and authenticated under the root key of the store
  *
- * Invariant: everything that is encrypted in the store stays encrypted, and the archive contains no key that can
- * decrypt it. The snapshot reads from a frozen view, so writes to the store continue. The view is held from the first
- * byte requested until the last, or until the reader stops.
+ * Invariant: nothing in it is in clear that is not in clear in the store, and no key that opens it is in it. The store
+ * stands still for the copy alone: from the first byte that is asked for to the last, or until whoever reads stops.
  */
 import { createHash } from 'node:crypto'
 import { pipeline } from 'node:stream/promises'
@@ -22,21 +21,21 @@ import { encodeRecords, recordBytes } from './records.ts'
 import { archiveEnd, fileHeader, MAX_FILE_SIZE, paddingOf } from './tar.ts'
 
 export interface SnapshotSource {
-  /** Returns a frozen view of the store. Called when the first byte is requested. */
+  /** Called when the first byte is asked for. */
   readonly freeze: () => FrozenStore
-  /** Encrypts the checksums, which authenticates the archive. */
+  /** Encrypts what authenticates the archive. */
   readonly seal: (sums: Uint8Array) => Uint8Array
   readonly storeId: string
   /** Unix milliseconds. */
   readonly now: () => number
 }
 
-/** Generates the snapshot's chunks on demand. @throws {SnapshotError} */
+/** In chunks as they are asked for. @throws {SnapshotError} `snapshot-too-large` */
 export async function* writeSnapshot(source: SnapshotSource): AsyncGenerator<Uint8Array> {
-  // Use the fastest level, because only the keys compress. Encrypted values do not.
+  // What is encrypted does not become smaller; names do.
   const zip = createGzip({ level: 1 })
   const done = pipeline(archiveOf(source), zip)
-  // Errors reach the consumer through `zip`, so this rejection can be ignored.
+  // Told to whoever reads from `zip`.
   done.catch(() => undefined)
   try {
     yield* zip as AsyncIterable<Buffer>
@@ -55,7 +54,7 @@ async function* archiveOf({ freeze, seal, storeId, now }: SnapshotSource): Async
     if (bytes > MAX_FILE_SIZE) {
       throw new SnapshotError(
         'snapshot-too-large',
-        'the store exceeds the snapshot size limit of 8 GiB: stop the server and copy its folder instead',
+        'the store is larger than the 8 GiB that a snapshot can hold: stop the server and copy its folder',
       )
     }
     const meta = encodeManifest(storeId, entries, created)
@@ -84,10 +83,7 @@ function wholeFile(name: string, content: Uint8Array, time: number): Buffer {
   return Buffer.concat([fileHeader({ name, size }, time), content, Buffer.alloc(paddingOf(size))])
 }
 
-/**
- * Counts the entries and their total size, which the tar header needs before the content. Yields to the event loop
- * between batches.
- */
+/** An archive says how large a file is before its first byte. Lets other work in between two pieces. */
 async function measure(frozen: FrozenStore): Promise<{ readonly entries: number; readonly bytes: number }> {
   let entries = 0
   let bytes = 0

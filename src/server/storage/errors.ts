@@ -1,23 +1,25 @@
-/** The errors of an on-disk store. Messages include the folder and what to do next. */
+/**
+ * What can be wrong with a store on disk. Every text names the folder and says what to do.
+ */
 import { CodedError } from '../../base/findings/coded-error.ts'
 export type StoreErrorCode =
-  /** The folder contains files but is not a store. */
+  /** The folder holds something else than a store. */
   | 'store-foreign'
-  /** The store was written by a newer version of Plenum. */
+  /** Written by a later Plenum. */
   | 'store-version'
-  /** Another process has the store open. */
+  /** Another process has it open. */
   | 'store-locked'
-  /** The stored data is damaged. */
+  /** What is there is not what was written. */
   | 'store-corrupt'
-  /** The operating system failed a read or write. */
+  /** The system refuses to read or write. */
   | 'store-unreadable'
   | 'store-full'
-  /** The store was replaced by a snapshot during the operation. */
+  /** A snapshot took its place while something was under way. */
   | 'store-replaced'
 
 export class StoreError extends CodedError<StoreErrorCode> {}
 
-/** Thrown when a storage is used after `close`, which is a bug in the caller. */
+/** Used after `close`: a bug of the caller. */
 export class StorageClosedError extends Error {
   readonly code = 'storage-closed'
   constructor() {
@@ -26,13 +28,10 @@ export class StorageClosedError extends Error {
 }
 
 export function replaced(): StoreError {
-  return new StoreError(
-    'store-replaced',
-    'the store was replaced or closed during the operation: unseal the server and try again',
-  )
+  return new StoreError('store-replaced', 'the store was replaced or closed meanwhile: unseal the server and try again')
 }
 
-/** Returns the system error code, such as `ENOENT`, if the error has one. */
+/** The system's error code (`ENOENT`), if it is one. */
 export function systemCode(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined
 }

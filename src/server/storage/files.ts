@@ -1,6 +1,5 @@
 /**
- * File helpers for a store. Files get mode 0600 and folders 0700 regardless of the umask (S14), and writes are synced
- * to disk before a call returns.
+ * Files of a store: 0600 in a folder of 0700 whatever the umask (S14), on disk when a call returns.
  */
 import {
   chmodSync,
@@ -20,22 +19,22 @@ import { systemCode } from './errors.ts'
 
 const OTHERS = 0o077
 
-/** Creates an owner-only folder and any missing parents. An existing folder is also restricted to its owner. */
+/** Creates a folder that nobody else may enter, and those above it. One that is there already is closed to others. */
 export function makePrivateFolder(path: string): void {
   const first = mkdirSync(path, { recursive: true, mode: 0o700 })
-  // Set the mode explicitly: the umask may have removed permissions, and an existing folder may be too permissive.
+  // The umask may have taken rights away, and the folder may be older than this rule.
   if (first !== undefined || (statSync(path).mode & OTHERS) !== 0) chmodSync(path, 0o700)
   if (first !== undefined) flush(dirname(first), 'folder')
 }
 
-/** @throws if the file already exists */
+/** @throws when the file exists */
 export function writeNewFile(path: string, text: string): void {
   writeFile(path, 'wx', text)
 }
 
 /**
- * Replaces a file atomically. Only the holder of the store's lock calls this, so an existing temporary file is left
- * over from a crash and can be overwritten.
+ * The old content or the new, never something between. Only the holder of the store's lock calls it, so a draft that is
+ * there was left by a crash.
  */
 export function replaceFile(path: string, text: string): void {
   const draft = `${path}.tmp`
@@ -55,7 +54,7 @@ function writeFile(path: string, flags: 'w' | 'wx', text: string): void {
   }
 }
 
-/** Restricts a file to its owner. Does nothing if the file does not exist. */
+/** Closes a file to others; no error when it is not there. */
 export function makePrivateFile(path: string): void {
   try {
     if ((statSync(path).mode & OTHERS) !== 0) chmodSync(path, 0o600)
@@ -64,7 +63,7 @@ export function makePrivateFile(path: string): void {
   }
 }
 
-/** Returns the space available to non-root processes on the folder's file system. */
+/** What a process that is not root may still write on the disk that a folder lies on. */
 export function freeBytes(folder: string): number {
   const { bavail, bsize } = statfsSync(folder)
   return bavail * bsize

@@ -1,16 +1,17 @@
 /**
- * On-disk storage in one folder, backed by LMDB.
+ * A storage in one folder on disk, on LMDB.
  *
- * Invariant: LMDB syncs the data and then the meta page before a commit resolves or becomes visible. A failed commit
- * leaves no trace, and no commit starts without enough disk space. All reads in one event loop turn see the same state.
+ * Invariant: LMDB syncs data, then the page that makes it current, before a commit resolves or any reader sees it; a
+ * commit that fails leaves no trace, and none is begun without room on the disk. All reads of one turn of the event loop
+ * see the same state.
  *
- * Two settings ensure this. `overlappingSync: false` stops readers from seeing a commit that could still fail to reach
- * the disk. `eventTurnBatching: false` avoids an internal lmdb promise whose unhandled rejection on a full disk would
- * crash the process.
+ * Two settings carry that. `overlappingSync: false`: with it, readers would see a commit that may still fail to reach
+ * the disk. `eventTurnBatching: false`: with it, lmdb drops a promise of its own, whose rejection on a full disk would
+ * end the process.
  *
- * Only one transaction runs at a time, because with concurrent transactions lmdb 3.5.6 reports success for some that
- * the disk rejected (in one of four runs on a busy machine). Commits that arrive in the meantime are queued, and then
- * share one transaction and one sync.
+ * And one transaction is under way at a time: of several, lmdb 3.5.6 resolves some whose transaction the disk refused
+ * (seen on a busy machine, one run in four). What is committed meanwhile waits, and then shares one transaction and one
+ * sync.
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import {
@@ -40,10 +41,10 @@ import { prepareReplacement } from './replacement.ts'
 import { checkKey, checkPrefix } from './storage.ts'
 
 const SLASH = 0x2f
-/** Appending this byte to a key gives the next possible key. */
+/** A key and this is the first key behind it. */
 const NUL = Buffer.alloc(1)
 
-/** Opens the store, creating the folder if needed. Only one process can have it open at a time. @throws {StoreError} */
+/** Creates the folder when it is absent. One process at a time. @throws {StoreError} */
 export function openLmdbStorage(options: { readonly folder: string }): PhysicalStorage {
   const { folder } = options
   const held = openStoreFolder(folder)
@@ -59,14 +60,14 @@ export function openLmdbStorage(options: { readonly folder: string }): PhysicalS
 }
 
 function storageOn(opened: Database, folder: string, held: StoreFolder): PhysicalStorage {
-  const pendingWrites = new Set<Promise<unknown>>()
+  const underWay = new Set<Promise<unknown>>()
   const frozen = new Set<FrozenStore>()
-  /** The most recent replacement. Only one can be active at a time. */
+  /** One at a time, and the last one. */
   let replacement: Replacement | undefined
-  /** `undefined` while a replacement is being installed. */
+  /** `undefined` while another content takes its place. */
   let database: Database | undefined = opened
   let group = groupCommits(opened)
-  let pendingBytes = 0
+  let bytesUnderWay = 0
   let exchanging: Promise<void> | undefined
   let closing: Promise<void> | undefined
 
@@ -76,21 +77,21 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
     return database
   }
 
-  /** Stops accepting new operations, waits for pending writes and closes the database. */
-  async function closeDatabase(): Promise<void> {
+  /** Waits for writes under way; nothing more is begun. */
+  async function letGo(): Promise<void> {
     const ending = database
     database = undefined
-    await Promise.allSettled(pendingWrites)
+    await Promise.allSettled(underWay)
     for (const store of frozen) store.close()
     await ending?.close()
   }
 
   async function exchange(swap: () => void): Promise<void> {
-    await closeDatabase()
+    await letGo()
     try {
       swap()
     } finally {
-      // Reopen the database, which has the new contents, or the old ones if the swap failed.
+      // The new content, or the old one where it could not be replaced.
       if (closing === undefined) {
         database = openDatabase(folder)
         group = groupCommits(database)
@@ -101,7 +102,7 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
   async function close(): Promise<void> {
     await Promise.allSettled([exchanging])
     await replacement?.discard()
-    await closeDatabase()
+    await letGo()
     held.release()
   }
 
@@ -134,21 +135,21 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
     },
     async commit(writes) {
       use()
-      // Do everything that can throw before the batch starts, because a batch that throws midway is partially written.
+      // Everything that could throw comes before the batch: one that throws half-way would be written half.
       const prepared = writes.map(prepare)
       if (prepared.length === 0) return
       const bytes = prepared.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)
-      requireRoom(folder, pendingBytes + bytes)
-      pendingBytes += bytes
+      requireRoom(folder, bytesUnderWay + bytes)
+      bytesUnderWay += bytes
       const done = group(prepared)
-      pendingWrites.add(done)
+      underWay.add(done)
       try {
         await done
       } catch (error) {
         throw await writeFailure(error, folder)
       } finally {
-        pendingWrites.delete(done)
-        pendingBytes -= bytes
+        underWay.delete(done)
+        bytesUnderWay -= bytes
       }
     },
     freeze() {
@@ -177,10 +178,7 @@ interface Waiting {
   readonly settle: (outcome: Promise<unknown>) => void
 }
 
-/**
- * Returns a commit function that runs one transaction at a time, in order. All queued commits share the next
- * transaction.
- */
+/** Commits in the order in which they come, one transaction after the other; all that wait share the next. */
 function groupCommits(database: Database): (writes: readonly Prepared[]) => Promise<unknown> {
   let waiting: Waiting[] = []
   let isWriting = false
@@ -189,9 +187,9 @@ function groupCommits(database: Database): (writes: readonly Prepared[]) => Prom
     return writeTogether(database, writes, encodeContentSum(sumAfter(database, writes)))
   }
 
-  /** Writes all queued commits. Never rejects: each failure goes to the callers whose commits it affects. */
+  /** Never rejects: what fails is handed to those whom it concerns. */
   async function writeAll(): Promise<void> {
-    // Wait one event loop turn, so that other commits from this turn join the transaction.
+    // What else is committed in this turn of the event loop comes along.
     await turn()
     while (waiting.length > 0) {
       const together = waiting
@@ -212,12 +210,12 @@ function groupCommits(database: Database): (writes: readonly Prepared[]) => Prom
     })
 }
 
-/** Computes the content checksum after the given writes. No other write may be in progress. */
+/** Nothing else is being written while it looks. */
 function sumAfter(database: Database, writes: readonly Prepared[]): ContentSum {
   const before = database.get(SUM_KEY)
   let sum = before === undefined ? undefined : decodeContentSum(before)
-  if (sum === undefined) throw new Error("the store's content checksum is missing")
-  /** The digests of the keys changed by earlier writes in this batch. */
+  if (sum === undefined) throw new Error('the sum over what the store holds is gone')
+  /** Of what these writes have put there so far. */
   const digests = new Map<string, number | undefined>()
   for (const { key, value } of writes) {
     const name = key.toString('latin1')
@@ -239,8 +237,8 @@ function namesBelow(database: Database, prefix: Buffer): string[] {
 }
 
 /**
- * Returns a function that reads the next names under a prefix. It returns fewer than requested at the end. After the
- * first key in a subfolder, the rest of that subfolder is skipped. No LMDB cursor stays open between calls.
+ * Gives the next names below a prefix, fewer than asked for at the end. Jumps over everything below a folder once it has
+ * met the first key in it. Holds nothing of LMDB's between two calls.
  */
 function walkNames(database: Database, prefix: Buffer): (most: number) => string[] {
   const { start: first, ...range } = rangeBelow(prefix)
@@ -263,12 +261,12 @@ function walkNames(database: Database, prefix: Buffer): (most: number) => string
   }
 }
 
-/** Returns the range of all keys that start with `prefix`. */
+/** Of every key that starts with `prefix`. */
 function rangeBelow(prefix: Buffer): { readonly start: Buffer; readonly end?: Buffer } {
   return prefix.length === 0 ? { start: FIRST_KEY } : { start: prefix, end: behind(prefix) }
 }
 
-/** Returns the first key after all keys that start with `prefix`, which must end in a slash. */
+/** The first key behind all that start with `prefix`, which ends in a slash. */
 function behind(prefix: Buffer): Buffer {
   const end = Buffer.from(prefix)
   end[end.length - 1] = SLASH + 1

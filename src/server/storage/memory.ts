@@ -1,8 +1,7 @@
 /**
- * In-memory storage, for tests and for servers that should not persist data.
+ * A storage in memory, for tests and for a server that is to forget everything.
  *
- * It maintains both a flat map and a folder tree, so `get` is a single lookup and `list` only visits the requested
- * folder.
+ * A tree of folders beside a flat map: `get` is one look-up, and `list` touches nothing but the folder it names.
  */
 import { replaced, StorageClosedError } from './errors.ts'
 import { type FrozenStore, inBatches, type PhysicalStorage, type Replacement, type StoredEntry } from './physical.ts'
@@ -13,12 +12,12 @@ interface Folder {
   readonly folders: Map<string, Folder>
 }
 
-/** Creates an in-memory storage, with `content` as its initial entries. */
+/** `content`: what it holds from the beginning. */
 export function createMemoryStorage(content: readonly StoredEntry[] = []): PhysicalStorage {
-  /** Values are replaced but never mutated, so existing references to them stay valid. */
+  /** Values are never changed, only replaced: whoever holds one keeps it as it was. */
   let entries = new Map<string, Uint8Array>()
   let root = newFolder()
-  /** Changes whenever a replacement is installed, which invalidates frozen views. */
+  /** Another one for each content that takes the place of all there is. */
   let identity = {}
   let closed = false
 
@@ -63,7 +62,7 @@ export function createMemoryStorage(content: readonly StoredEntry[] = []): Physi
       checkPrefix(prefix)
       return inPieces(() => folderBelow(root, prefix), most)
     },
-    // Async so that errors become rejections. The writes are still applied synchronously.
+    // Async, so that a refusal is a rejected promise; all of it happens before the first await of the caller.
     async commit(writes) {
       use()
       for (const { key } of writes) checkKey(key)
@@ -122,7 +121,7 @@ function frozenIn(stored: readonly StoredEntry[], isThere: () => boolean): Froze
   }
 }
 
-/** Yields a folder's names in batches. The folder may change between batches, which Set and Map iterators allow. */
+/** Sets and Maps may change while they are walked. */
 function* inPieces(find: () => Folder | undefined, most: number): Generator<readonly string[]> {
   const folder = find()
   if (folder === undefined) return
@@ -166,7 +165,7 @@ function folderBelow(root: Folder, prefix: string): Folder | undefined {
   return findFolder(root, prefix === '' ? [] : prefix.slice(0, -1).split('/'))
 }
 
-/** Removes a key from the tree, along with any folders that become empty. */
+/** A folder that holds nothing any more goes too. */
 function removeLeaf(root: Folder, path: readonly string[], name: string): void {
   findFolder(root, path)?.leaves.delete(name)
   for (let depth = path.length; depth > 0; depth -= 1) {

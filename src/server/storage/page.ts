@@ -1,24 +1,26 @@
-/** Pagination and ordered recursive listing, built on `Storage.list`. Folders are listed only as they are needed. */
+/**
+ * Lists in pieces, and whole trees in order: what lies above `Storage.list` and costs no more than what it gives.
+ */
 import { compareKeys } from './storage.ts'
 
-/** A page of at most `limit` names that sort after `after`, which need not exist. A limit of 0 means no limit. */
+/** The names behind `after`, which need not be there; at most `limit` of them, 0 sets no bound. */
 export interface Page {
   readonly after: string
   readonly limit: number
 }
 
-/** Lists the names directly under a folder, in the order of `Storage.list`. */
+/** Names directly below a folder, in the order of `Storage.list`. */
 type List = (folder: string) => readonly string[]
-/** An asynchronous `List`, such as `listInSlices`. */
+/** The same, as `listInSlices` gives them. */
 type UnhurriedList = (folder: string) => Promise<readonly string[]>
 
-/** Returns one page of a sorted list of names. */
+/** Of names in order. */
 export function pageOf(names: readonly string[], { after, limit }: Page): string[] {
   const rest = after === '' ? [...names] : names.filter((name) => compareKeys(name, after) > 0)
   return limit > 0 ? rest.slice(0, limit) : rest
 }
 
-/** Returns one page of all keys under a folder, relative to the folder and in byte order. */
+/** Every key below a folder, relative to it, in the order of their bytes; a page of them. */
 export async function scanPage(list: UnhurriedList, folder: string, { after, limit }: Page): Promise<string[]> {
   const keys: string[] = []
   for await (const key of keysInSlices(list, folder, after)) {
@@ -29,8 +31,8 @@ export async function scanPage(list: UnhurriedList, folder: string, { after, lim
 }
 
 /**
- * Yields all keys under a folder that sort after `after`, relative to the folder and in byte order. Subfolders are
- * listed lazily, and are skipped if they sort entirely before `after`.
+ * Every key below a folder, relative to it, in the order of their bytes, from behind `after` on. A folder is listed when
+ * it is come to, and one that lies before `after` not at all.
  */
 export async function* keysInSlices(list: UnhurriedList, folder = '', after = '', within = ''): AsyncGenerator<string> {
   for (const name of await list(folder + within)) {
@@ -44,7 +46,7 @@ export async function* keysInSlices(list: UnhurriedList, folder = '', after = ''
   }
 }
 
-/** Synchronously yields all keys in byte order. Use it only for small trees. */
+/** Every key at once, in the same order: of a few. */
 export function* keysBelow(list: List, within = ''): Generator<string> {
   for (const name of list(within)) {
     if (name.endsWith('/')) yield* keysBelow(list, within + name)

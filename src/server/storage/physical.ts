@@ -1,6 +1,6 @@
 /**
- * The extra operations of a physical storage backend: freezing a point-in-time view, and replacing all contents. LMDB
- * and memory storage support them, but storage views do not.
+ * What a storage that owns its bytes can do beside reading and writing them: stand still for whoever copies it, and be
+ * replaced as a whole. LMDB and memory can; views of them cannot.
  */
 import type { Storage } from './storage.ts'
 
@@ -9,42 +9,43 @@ export interface StoredEntry {
   readonly value: Uint8Array
 }
 
-/** A point-in-time view of a store. Later commits do not affect it. */
+/** All that was committed when it was made, whatever is committed later. */
 export interface FrozenStore {
   /**
-   * Yields all entries in key byte order, in batches of about 1 MiB. Can be called repeatedly. The values belong to the
-   * storage and must not be modified.
-   * @throws {StoreError} `store-replaced` if the storage has been replaced or closed
+   * Every entry, in the order of the keys' bytes, in pieces of about 1 MiB; can be asked for again. Its values are the
+   * storage's own: read, not changed.
+   * @throws {StoreError} `store-replaced` when the storage was replaced or closed meanwhile
    */
   batches(): Iterable<readonly StoredEntry[]>
-  /** Releases the view, so that the storage can free old data. Safe to call more than once. */
+  /** Until then the storage keeps what it would have freed. No error when it is closed already. */
   close(): void
 }
 
-/** New contents for a store, kept separate from the current contents until they are installed. */
+/** Another content, which lies beside the present one until it takes its place. */
 export interface Replacement {
-  /** Adds entries. Keys must be in ascending order across all calls. @throws {StoreError} */
+  /** Keys ascend over all calls. @throws {StoreError} `store-full`, `store-unreadable` */
   add(entries: readonly StoredEntry[]): Promise<void>
   get(key: string): Uint8Array | undefined
   /**
-   * Replaces the store's contents atomically, even across a crash. Pending writes finish first. Operations during the
-   * swap, and any later use of existing frozen views, fail with `store-replaced`. The caller must discard all state
-   * derived from the old contents.
+   * Takes the place of all that is there, in one step that a crash does not split. What was being written before is
+   * finished before; meanwhile, and for frozen stores from then on, the answer is `store-replaced`. The caller sees to it
+   * that nobody goes on with what belongs to the old content.
    */
   install(): Promise<void>
-  /** Discards the replacement without installing it. */
+  /** Instead of `install`. */
   discard(): Promise<void>
 }
 
 export interface PhysicalStorage extends Storage {
   freeze(): FrozenStore
-  /** Starts a replacement. Only one can be active at a time. @throws {StoreError} */
+  /** One at a time. @throws {StoreError} `store-full`, `store-unreadable` */
   prepareReplacement(): Replacement
 }
 
+/** Bytes of one piece. */
 const BATCH_BYTES = 1024 * 1024
 
-/** Lazily groups `entries` into batches of about `BATCH_BYTES`. */
+/** Pieces of `entries`, made as they are asked for. */
 export function* inBatches(entries: Iterable<StoredEntry>): Generator<readonly StoredEntry[]> {
   let batch: StoredEntry[] = []
   let bytes = 0

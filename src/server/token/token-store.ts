@@ -1,15 +1,15 @@
 /**
- * The token store: creates, looks up, renews and revokes tokens.
+ * The tokens: who may act, until when, and how often.
  *
  * Invariants:
- * - Only a token's salted HMAC is stored, never the token itself (`record.ts` shows the layout).
- * - A token is valid if it has not expired, has uses left, is not being revoked, and is either an orphan or has a valid
- *   parent. `lookup` checks all of this every time, so a token's descendants become invalid as soon as it does.
- * - Revocation survives a crash. Its first commit deletes the token and writes a marker, which the next startup uses to
- *   remove the descendants (S40).
- * - Uses are counted one at a time, and are stored before the request continues (S37).
+ * - The token itself is never stored, only its salted HMAC (`record.ts` draws what is).
+ * - A token is alive while it has not expired, has uses left, is not being revoked, and, unless it is an orphan, its
+ *   parent is alive. `lookup` asks all of it each time, so whatever lies below a dead token is dead at once, also after
+ *   a crash in the middle of a revocation: the first commit of that ends the token itself and leaves a mark, by which
+ *   the next start finishes the rest (S40).
+ * - Uses are counted one after the other and stored before the request goes on (S37).
  *
- * Entities are handled in `identity` and wrapped responses in `wrapping.ts`. Secrets have no leases.
+ * Not here: what entities are (`identity`), wrapped answers (`wrapping.ts`). Secrets have no leases.
  */
 import type { AuthBlock, AuthGrant, TokenEntry } from '../logical/logical.ts'
 import { invalidRequest, permissionDenied } from '../logical/errors.ts'
@@ -29,22 +29,22 @@ import { BATCH_PREFIX, newAccessor, newServiceToken } from './token-text.ts'
 import { Turns } from '../../base/concurrency/index.ts'
 
 export interface IssuedToken {
-  /** The token in plaintext. It cannot be retrieved again later. */
+  /** In clear: this is the only time it can be had. */
   readonly token: string
   readonly entry: TokenEntry
 }
 
 export interface TokenStoreOptions {
-  /** A storage view used only for tokens. */
+  /** A view of its own. */
   readonly storage: Storage
   readonly cipher: TokenCipher
   readonly now: () => number
   readonly random: (bytes: number) => Buffer
 }
 
-/** The `numUses` value of a token that has no uses left. 0 would mean unlimited. */
+/** Of `numUses`: the last use is spent. 0 would mean unlimited. */
 const SPENT = -1
-/** The maximum number of tokens checked in one `sweep`. */
+/** Tokens looked at in one `sweep`. */
 const SWEEP = 1000
 
 export class TokenStore {
@@ -52,10 +52,7 @@ export class TokenStore {
   readonly #records: TokenRecords
   readonly #expiry: ExpiryIndex
   readonly #turns = new Turns()
-  /**
-   * The IDs of tokens being revoked, which are invalid immediately. The value says whether their descendants are
-   * revoked too.
-   */
+  /** Ids of tokens that are on their way out, dead from the first moment: with all below them, or alone. */
   readonly #revoking = new Map<string, 'tree' | 'alone'>()
   readonly #renewals = new Map<string, (entry: TokenEntry) => RenewalTerms>()
   #closed = false
@@ -66,7 +63,7 @@ export class TokenStore {
     this.#expiry = new ExpiryIndex(options.storage)
   }
 
-  /** Opens the token store and completes any interrupted revocations. */
+  /** Finishes what an interrupted revocation left behind. */
   static async open(options: TokenStoreOptions): Promise<TokenStore> {
     const store = new TokenStore(options, await Salt.open(options.storage, options.random))
     for (const id of options.storage.list('revoking/')) await store.#removeBelow(id)
@@ -93,9 +90,8 @@ export class TokenStore {
   }
 
   /**
-   * Creates a token. The caller must already have authorized it. For a service token, the writes returned by `beside`
-   * are part of the same commit.
-   * @throws {LogicalError} 403 if the parent is no longer valid, 400 if a caller-chosen token value already exists
+   * Whoever asks has decided that the token may be. What lies `beside` a service token is written in the same commit.
+   * @throws {LogicalError} 403 when the parent died meanwhile, 400 when a chosen token text is taken
    */
   async create(wanted: NewToken, beside: (id: string) => readonly Write[] = () => []): Promise<IssuedToken> {
     const { random, now, cipher } = this.#options
@@ -128,7 +124,7 @@ export class TokenStore {
     return { token, entry }
   }
 
-  /** Returns a token's entry, or `undefined` if the token or any ancestor is unknown, expired, used up or revoked. */
+  /** `undefined` for a token that is unknown, expired, spent, revoked, or below one that is. */
   lookup(token: string): TokenEntry | undefined {
     if (token === '' || this.#closed) return undefined
     const entry = token.startsWith(BATCH_PREFIX)
@@ -143,36 +139,33 @@ export class TokenStore {
     return entry !== undefined && this.#isAlive(entry) ? entry : undefined
   }
 
-  /** Looks up a valid token by `TokenEntry.id`, which does not reveal the token itself. */
+  /** `id` as in `TokenEntry`: whoever knows it does not know the token. */
   byId(id: string): TokenEntry | undefined {
     if (!/^h[\da-f]{64}$/.test(id) || this.#closed) return undefined
     const entry = this.#records.read(id)
     return entry !== undefined && this.#isAlive(entry) ? entry : undefined
   }
 
-  /** Yields every valid service token that has an expiry time. Scans all tokens without blocking other requests. */
+  /** Every live service token that has an end. Reads them all, and lets others have their turn meanwhile. */
   async *expiring(): AsyncGenerator<TokenEntry> {
     for await (const entry of this.#records.all()) {
       if (entry.expireTime !== null && this.#isAlive(entry)) yield entry
     }
   }
 
-  /**
-   * Counts the stored service tokens, and those with an expiry time. Includes expired tokens that have not been removed
-   * yet.
-   */
+  /** Service tokens, and how many of them have an end; also those whose time is over and that are still to be removed. */
   count(): { readonly stored: number; readonly expiring: number } {
     return { stored: this.#records.count(), expiring: this.#expiry.count() }
   }
 
-  /** Returns the sorted accessors of all valid service tokens. Scans all tokens without blocking other requests. */
+  /** Of every live service token; sorted. Reads them all, and lets others have their turn meanwhile. */
   async accessors(): Promise<string[]> {
     const accessors: string[] = []
     for await (const entry of this.#records.all()) if (this.#isAlive(entry)) accessors.push(entry.accessor)
     return sortInSlices(accessors)
   }
 
-  /** Consumes one use of a token. Returns `undefined` if it has no uses left. */
+  /** Spends one use. `undefined` when none was left. */
   useOnce({ id }: TokenEntry): Promise<TokenEntry | undefined> {
     return this.#turns.run(id, async () => {
       const before = this.#records.read(id)
@@ -180,19 +173,19 @@ export class TokenStore {
       if (before.numUses === 0) return before
       const last = before.numUses === 1
       const after = { ...before, numUses: last ? SPENT : before.numUses - 1 }
-      // On the last use, also write the revocation marker, so that the token is removed even after a crash.
+      // Spent and not yet revoked is a state that must end after a crash too.
       await this.#records.replace(before, after, last ? [markWrite(revokingKey(id))] : [])
       return after
     })
   }
 
   /**
-   * Runs a change to a token's cubbyhole, serialized with other operations on that token. If the token becomes invalid
-   * during the change, its cubbyhole is emptied again.
-   * @throws {LogicalError} 403 if the token is no longer valid
+   * Changes what a token keeps below `cubbyhole/<id>/`, in turns with what else happens to it: nothing is kept for a token
+   * that is gone, and what was on its way when the token went is removed again.
+   * @throws {LogicalError} 403 when the token is gone
    */
   changeKept({ id }: TokenEntry, change: () => Promise<void>): Promise<void> {
-    // The request that consumes the last use may still write to the cubbyhole, until the token is revoked.
+    // The request that spends the last use may still keep something, for as long as it lasts.
     const isThere = (): boolean => {
       const entry = this.#records.read(id)
       return entry !== undefined && this.#isAlive(this.isSpent(entry) ? { ...entry, numUses: 0 } : entry)
@@ -207,8 +200,8 @@ export class TokenStore {
   }
 
   /**
-   * Replaces a childless token with a new one in a single commit, which also includes the writes returned by `beside`.
-   * Returns `undefined` if the old token is no longer valid or has already been replaced.
+   * A new token in place of one that nothing lies below, in one commit. `undefined` when that one is gone, or somebody
+   * else came first. What lies `beside` the new one is written in the same commit.
    */
   replace(
     { id }: TokenEntry,
@@ -229,8 +222,8 @@ export class TokenStore {
   }
 
   /**
-   * Revokes a token and all its descendants. Resolves once they have all been removed.
-   * @throws {LogicalError} 400 for a batch token, which stays valid until it expires or its parent becomes invalid
+   * Ends a token and all below it. When it resolves nothing of them is left.
+   * @throws {LogicalError} 400 for a batch token, which ends only with its time or its parent
    */
   async revoke(entry: TokenEntry): Promise<void> {
     refuseBatch(entry, 'revoked')
@@ -246,12 +239,12 @@ export class TokenStore {
     })
   }
 
-  /** Revokes a token and turns its direct children into orphans. */
+  /** Ends a token; those directly below it become orphans and live on. */
   async revokeOrphan(entry: TokenEntry): Promise<void> {
     refuseBatch(entry, 'revoked')
     const { id } = entry
     await this.#whileRevoking(id, 'alone', async () => {
-      // Lock the children too, so that their own updates cannot interleave with this one.
+      // The children's own changes must not cross with this one.
       const inTurns = [id, ...this.#records.children(id)].reduceRight<() => Promise<void>>(
         (next, key) => () => this.#turns.run(key, next),
         async () => {
@@ -261,30 +254,24 @@ export class TokenStore {
         },
       )
       await inTurns()
-      // Run again, in case a child was being stored at the same time.
+      // A child may have been on its way into the store meanwhile.
       await this.#records.orphanChildren(id)
     })
   }
 
-  /**
-   * Revokes every stored token created under a path (`auth/approle/`), when that auth mount is removed. Scans all
-   * tokens.
-   */
+  /** Ends every stored token made below a path (`auth/approle/`): the end of an auth mount. Reads all tokens. */
   async revokeByPath(prefix: string): Promise<void> {
     for await (const entry of this.#records.all()) {
       if (entry.path.startsWith(prefix)) await this.revoke(entry)
     }
   }
 
-  /**
-   * Registers the callback that provides an auth mount's renewal terms. The callback may also reject a renewal.
-   * `mountPoint` ends in `/`.
-   */
+  /** What an auth method says about the renewal of its tokens, which it may also refuse. `mountPoint` ends in `/`. */
   onRenewal(mountPoint: string, terms: (entry: TokenEntry) => RenewalTerms): void {
     this.#renewals.set(mountPoint, terms)
   }
 
-  /** Moves the renewal callback when an auth method is remounted. */
+  /** An auth method has another path from now on. */
   moveRenewals(from: string, to: string): void {
     const terms = this.#renewals.get(from)
     if (terms === undefined) return
@@ -292,10 +279,7 @@ export class TokenStore {
     this.#renewals.set(to, terms)
   }
 
-  /**
-   * Renews a token. `increment` is in seconds, and 0 uses the issuing auth method's TTL.
-   * @throws {LogicalError} if the token cannot be renewed
-   */
+  /** `increment` in seconds; 0: as the issuer says. @throws {LogicalError} for a token that cannot be renewed */
   async renew(entry: TokenEntry, increment: number): Promise<Renewal> {
     refuseBatch(entry, 'renewed')
     const { id } = entry
@@ -319,7 +303,7 @@ export class TokenStore {
     return { auth: authBlock(token, entry, planned.token.ttl), warnings: planned.warnings }
   }
 
-  /** Removes a limited batch of expired tokens, along with their descendants. Resolves with the number removed. */
+  /** Removes tokens whose time is over, with all below them; a bounded number a call. Resolves with how many went. */
   async sweep(now: number): Promise<number> {
     const due = this.#expiry.due(now, SWEEP)
     const expired: string[] = []
@@ -334,13 +318,13 @@ export class TokenStore {
     return this.#records.removeTrees(expired)
   }
 
-  /** Removes all expired tokens and any leftover token data. */
+  /** Removes expired tokens, and whatever has lost what it belongs to. */
   async tidy(): Promise<void> {
     while ((await this.sweep(this.#options.now())) > 0);
     await tidyTokens(this.#options.storage, this.#records)
   }
 
-  /** Clears all token state from memory when the server is sealed. Later lookups find no tokens. */
+  /** On seal: nothing of the tokens stays in memory, and none is known any more. */
   reset(): void {
     this.#closed = true
     this.#records.clear()
@@ -348,7 +332,7 @@ export class TokenStore {
     this.#renewals.clear()
   }
 
-  /** Removes what remains of a token and its descendants, then deletes the revocation marker. */
+  /** Removes what is left of a token and of those below it, then the mark. */
   async #removeBelow(id: string): Promise<void> {
     await this.#records.removeTrees([id])
     await this.#records.commit([{ kind: 'delete', key: revokingKey(id) }])
@@ -363,7 +347,7 @@ export class TokenStore {
     }
   }
 
-  /** Checks that the parent is still valid. It is read again, because the caller's copy may be stale. */
+  /** What the caller knows of the parent may be old. */
   #checkParent(parent: TokenEntry | undefined): void {
     if (parent === undefined) return
     const stored = this.#records.read(parent.id)

@@ -1,11 +1,11 @@
-/** Generates token and accessor strings from the bytes of `random`. Every character is equally likely. */
+/** The texts of tokens and accessors. What is random comes from `random`; every character is equally likely. */
 const BASE62 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789'
-/** Bytes at or above this value are discarded, to avoid modulo bias. */
+/** Bytes from here on would make the first characters likelier: they are thrown away. */
 const UNBIASED = 256 - (256 % BASE62.length)
 const LENGTH = 24
 
 export const SERVICE_PREFIX = 'hvs.'
-/** The length of a generated service token. */
+/** Characters of a token that nobody chose. */
 export const SERVICE_TOKEN_LENGTH: number = SERVICE_PREFIX.length + LENGTH
 export const BATCH_PREFIX = 'hvb.'
 

@@ -1,10 +1,7 @@
-/** Formats a file's edits as a unified diff, without values or context lines. Pure. */
+/** Shows the edits of a file as a unified diff, without values and without the unchanged lines around them. Pure. */
 import type { TextEdit } from './text-edit.ts'
 
-/**
- * Returns a diff in which values appear as `…`. `shown` is the file's display name, and `text` is its content before
- * the edits.
- */
+/** `shown`: the name of the file for people. `text`: its content before the edits. Values are shown as `…`. */
 export function hiddenDiff(shown: string, text: string, edits: readonly TextEdit[]): string {
   const lines = [`--- ${shown}`, `+++ ${shown}`]
   let drift = 0

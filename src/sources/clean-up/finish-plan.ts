@@ -1,9 +1,9 @@
 /**
- * The input and result types of clean-up planning, with helpers that identify and compare source locations. The
- * planning logic is in `plan.ts`.
+ * The input and the result of planning a clean-up, as types, with helpers that identify and compare places. `plan.ts`
+ * makes the decisions.
  *
- * Invariant: fields shown to users (`diff`, messages, names) never contain a secret value. Anything that contains one
- * is wrapped in `Sensitive`.
+ * Invariant: what people are shown (`diff`, texts, names) holds no secret value; what holds one is wrapped in
+ * `Sensitive`.
  */
 import type { Columns, RawRow } from '../../airflow/db/index.ts'
 import type { CodeFile } from '../dags/index.ts'
@@ -19,9 +19,9 @@ import type { LookupChange } from './lookups.ts'
 export interface FinishInput {
   readonly entries: readonly ImportedEntry[]
   readonly isProven: (entry: ImportedEntry) => boolean
-  /** Returns an entry's Vault path, such as `secret/airflow/connections/x`, for the comment that replaces its line. */
+  /** The path of an entry in Vault, for the comment that replaces its line: `secret/airflow/connections/x`. */
   readonly pathOf: (entry: ImportedEntry) => string
-  /** The importer results that the entries were selected from. */
+  /** The readings that the entries were selected from. */
   readonly imported: readonly Reading[]
   readonly key: FingerprintKey
   readonly texts?: FinishTexts | undefined
@@ -31,31 +31,31 @@ export interface FinishInput {
 
 export interface FinishTexts {
   readonly mode: TextMode
-  /** The current content of the files returned by `filesToEdit`, by absolute path. */
+  /** The files of `filesToEdit` as they are now, by absolute path. */
   readonly files: ReadonlyMap<string, TextFile>
-  /** Runs the importers on the text sources again, using `files` instead of the files on disk. */
+  /** Lets the importers read the text sources again, with these files instead of those on the disk. */
   readonly reread: (files: ReadonlyMap<string, TextFile>) => readonly Reading[]
-  /** Other files that may refer to the edited files' variables as `${NAME}`, such as compose files next to a `.env`. */
+  /** Other files that may use variables of these as `${NAME}`: compose files beside a `.env`. */
   readonly readers?: readonly TextFile[] | undefined
 }
 
 export interface FinishRows {
-  /** The current content of all rows. */
+  /** All rows, as they are now. */
   readonly now: readonly RawRow[]
   readonly read: (row: RawRow) => RowReading
-  /** Returns a row's columns after the clean-up, or undefined if the row is to be deleted. */
+  /** The columns that a cleaned row has. Undefined: the row is deleted. */
   readonly becomes: (row: RawRow) => Columns | undefined
 }
 
 export interface FileEdit {
-  /** The file's absolute path. */
+  /** Absolute. */
   readonly path: string
   readonly shown: string
   readonly before: Sensitive<Buffer>
   readonly after: Sensitive<Buffer>
   readonly hunks: Sensitive<readonly Hunk[]>
   readonly names: readonly string[]
-  /** The diff to show to the user, with values hidden. */
+  /** For people, without values. */
   readonly diff: string
   readonly notes: readonly string[]
 }
@@ -63,20 +63,20 @@ export interface FileEdit {
 export type LeftReason = 'not-proven' | 'changed' | 'gone' | 'kept' | 'still-read'
 
 /**
- * A source location that is not cleaned up. The reasons `gone` and `still-read` need no action. All other reasons need
- * the user's attention.
+ * A place that is not cleaned up. With `gone` and `still-read` nobody has to do anything; the other reasons need a
+ * person.
  */
 export interface LeftPlace {
   readonly kind: ImportedEntry['kind']
   readonly id: string
-  /** The name of the variable that is still in use, if the reason is `still-read`. */
+  /** The variable that is still read. */
   readonly name?: string
   readonly where: string
   readonly reason: LeftReason
   readonly text: string
 }
 
-/** A location that Plenum does not edit, with instructions for cleaning it up manually. */
+/** Something that Plenum does not edit, and what a person should do about it. */
 export interface ByHand {
   readonly where: readonly string[]
   readonly ids: readonly string[]
@@ -90,17 +90,14 @@ export interface FinishPlan {
   readonly left: readonly LeftPlace[]
 }
 
-/** A source location of an entry that was verified to be in Vault, with the entry's Vault path. */
+/** A place where a proven entry was found, and the path of that entry in Vault. */
 export interface ProvenPlace {
   readonly entry: ImportedEntry
   readonly origin: Origin
   readonly path: string
 }
 
-/**
- * Fingerprints of the imported values by source location, used to check whether a location still contains the imported
- * value.
- */
+/** Fingerprints of the imported values by place. They tell whether a place still holds what was imported. */
 export class ImportedValues {
   readonly #byPlace: ReadonlyMap<string | undefined, Fingerprint>
   readonly #key: FingerprintKey
@@ -120,8 +117,8 @@ export class ImportedValues {
 }
 
 /**
- * Returns a key that identifies a source location. Returns undefined for an entry from another Vault or from a file
- * that is not edited line by line.
+ * A text that identifies a place. Undefined for an entry of another Vault, or of a file that is not edited line by
+ * line.
  */
 export function placeKey({ place }: Origin): string | undefined {
   if (place.kind === 'lines') return JSON.stringify([place.file, place.line, place.name])
@@ -137,14 +134,14 @@ export function leftPlace(
 }
 
 export interface Readers {
-  /** Code and manifests that may pass the chart's Secrets to pods that they define. */
+  /** Code and manifests that may give the chart's Secrets to pods of their own. */
   readonly podFiles?: readonly CodeFile[]
-  /** The services in the available compose files. */
+  /** The services of the compose files at hand. */
   readonly services: readonly ServiceReader[]
-  /** Maps each environment variable that code reads directly to the file that reads it. */
+  /** Environment variables that code reads itself, each with the file that does. */
   readonly code: ReadonlyMap<string, string>
-  /** The name patterns passed with `--moved`: variables whose programs now read from Vault. */
+  /** Patterns of names whose programs ask Vault now, as the user says with `--moved`. */
   readonly moved: readonly string[]
-  /** The lookups whose result the clean-up would change. Default: none. */
+  /** The lookups whose result would change without their place. Default: none. */
   readonly changes?: readonly LookupChange[]
 }

@@ -1,13 +1,13 @@
 /**
- * Simulates the lookups that Airflow code performs, before and after a change. Each process checks its secrets backend,
- * then its environment, then the database. `plenum adopt` and `plenum import --finish` never make a change that alters
- * the result of a lookup. Pure.
+ * Replays Airflow's lookups from the code's side, before and after a change: each process asks its secrets backend, then
+ * its environment, then the database. `plenum adopt` and `plenum import --finish` make no change that alters a result.
+ * Pure.
  */
 import { connectionEnvName, type JsonObject, storedVariable, variableEnvName } from '../../airflow/index.ts'
 import { readConnectionText } from '../read/written-connection.ts'
 import { canonicalJson, type Sensitive } from '../../base/sensitive/index.ts'
 
-/** A value that code requests. An `environment` lookup reads the process environment directly. */
+/** What code asks for. An `environment` lookup reads the process's environment directly. */
 export interface Lookup {
   readonly kind: 'connection' | 'variable' | 'environment'
   readonly id: string
@@ -23,14 +23,14 @@ export function storeOf(
 }
 
 export interface AirflowProcess {
-  /** The name of the compose service, or `Airflow`. */
+  /** The compose service, or `Airflow`. */
   readonly name: string
   readonly runsDags: boolean
-  /** The entries that the process's secrets backend can read. Empty if it has no secrets backend. */
+  /** Empty if it has no secrets backend. */
   readonly backend: Store
   readonly environment: ReadonlyMap<string, Sensitive<string>>
   readonly database: Store
-  /** Explains why the secrets backend may not find an entry. */
+  /** Why its backend may lack an entry. */
   readonly remark?: string
 }
 
@@ -41,7 +41,7 @@ export interface LookupResult {
 
 export interface LookupChange extends Lookup {
   readonly change: 'lost' | 'gained' | 'replaced'
-  /** A sentence that describes the change. Never contains a secret value. */
+  /** A sentence without a value. */
   readonly text: string
 }
 
@@ -64,10 +64,7 @@ function fromEnvironment({ environment }: AirflowProcess, { kind, id }: Lookup):
   return read.kind === 'refused' ? storedVariable(text) : read.data
 }
 
-/**
- * Returns one change for each lookup whose result differs between `before` and `after`. For a process that runs no DAG
- * code, only the values that it was explicitly given must stay the same.
- */
+/** One for each lookup with another result. A process that runs no DAG code only has to keep what it was given. */
 export function lookupChanges(
   lookups: readonly Lookup[],
   before: readonly AirflowProcess[],
@@ -87,32 +84,21 @@ function changeIn(old: AirflowProcess, now: AirflowProcess | undefined, lookup: 
   const what = `the ${lookup.kind === 'environment' ? 'environment variable' : lookup.kind} ${lookup.id}`
   if (was === undefined) {
     if (is === undefined || !old.runsDags) return undefined
-    return {
-      ...lookup,
-      change: 'gained',
-      text: `${name} currently cannot find ${what}, but would read it from ${is.from} after the change`,
-    }
+    return { ...lookup, change: 'gained', text: `${name} does not get ${what} today, and would get it from ${is.from}` }
   }
   if (!old.runsDags && was.from === 'the database' && is !== undefined) return undefined
-  const today = `${name} currently reads ${what} from ${was.from}`
+  const today = `${name} gets ${what} from ${was.from} today`
   const why = now?.remark === undefined || lookup.kind === 'environment' ? '' : `: ${now.remark}`
-  if (is === undefined)
-    return { ...lookup, change: 'lost', text: `${today}, but would no longer find it after the change${why}` }
+  if (is === undefined) return { ...lookup, change: 'lost', text: `${today}, and would no longer find it${why}` }
   if (isSameData(was.data, is.data)) return undefined
-  return {
-    ...lookup,
-    change: 'replaced',
-    text: `${today}, but would read a different value from ${is.from} after the change`,
-  }
+  return { ...lookup, change: 'replaced', text: `${today}, and would get another value from ${is.from}` }
 }
 
 export function isSameData(one: Sensitive<JsonObject>, other: Sensitive<JsonObject>): boolean {
   return one === other || canonicalJson(one.reveal()) === canonicalJson(other.reveal())
 }
 
-/**
- * Returns a case-insensitive key for an entry, because one environment variable serves every capitalization of an id.
- */
+/** The same for all spellings of an id, because one environment variable serves them all. */
 export function caselessKey({ kind, id }: { readonly kind: string; readonly id: string }): string {
   return `${kind}:${id.toUpperCase()}`
 }

@@ -1,9 +1,9 @@
 /**
- * Determines whether a program still reads a value from its original location instead of from Vault. Pure.
+ * Decides whether a program still reads a value from where it was before the move, or asks Vault for it. Pure.
  *
- * Airflow reads its connections and variables from Vault. A Postgres container, Airflow's entrypoint, a service that
- * runs alongside Airflow, and code that reads the environment directly do not. Variables that they use are therefore
- * kept, as are files that a container reads.
+ * Airflow asks Vault for its connections and variables. A Postgres container, Airflow's own entrypoint, a service
+ * beside Airflow, and code that reads its environment do not: a variable that they read stays, and so does a file that
+ * a container reads.
  */
 import type { Origin, Reading } from '../read/found.ts'
 import type { ServiceReader } from '../read/compose/services.ts'
@@ -15,19 +15,16 @@ import { caselessKey } from './lookups.ts'
 import { abridged } from '../../base/text/plural.ts'
 
 export interface StillRead {
-  /** The name of the variable or compose secret. */
+  /** The variable, or the secret of a compose file. */
   readonly name: string
-  /** A message that describes which programs read the value. */
+  /** Who reads it, in words. */
   readonly text: string
 }
 
-/** Describes who still reads the value at a source location. Returns undefined if all of its users read from Vault. */
+/** Undefined for a place whose reader asks Vault. */
 export type StillReadOf = (place: Pick<ProvenPlace, 'entry' | 'origin'>) => StillRead | undefined
 
-/**
- * Builds a function that checks whether a location is still in use. `imported` contains the importer results that the
- * entries were selected from, and `files` may include chart values and compose files.
- */
+/** `imported`: the readings that the entries were selected from. `files` may be chart values or compose files. */
 export function stillReadOf(
   imported: readonly Reading[],
   { services, code, moved, changes = [], podFiles = [] }: Readers,
@@ -48,25 +45,21 @@ export function stillReadOf(
     const kind = kinds.get(origin) ?? entry.kind
     if (kind === 'connection' || kind === 'variable') {
       const file = code.get(name) ?? (source === 'helm' ? inValues : inCompose).get(name)
-      if (file !== undefined) return { name, text: `${file} reads the variable directly from the environment` }
+      if (file !== undefined) return { name, text: `${file} reads it from its environment` }
       const user = place.kind === 'lines' ? keyUser(place.parts ?? [], podFiles) : undefined
       if (user !== undefined) return { name, text: user }
       const own = users.of(place)
       const isForOthers = own.length > 0 && own.every(({ mayRunAirflow }) => !mayRunAirflow)
-      return isForOthers ? { name, text: `still used by ${listed(own)}` } : undefined
+      return isForOthers ? { name, text: `read by ${listed(own)}` } : undefined
     }
-    if (source === 'helm') return { name, text: 'still used by the pods that receive the value' }
-    if (place.kind === 'file' && place.name === undefined)
-      return { name, text: 'still used by the containers that mount the file' }
+    if (source === 'helm') return { name, text: 'read by the pods that get it' }
+    if (place.kind === 'file' && place.name === undefined) return { name, text: 'read by the containers that mount it' }
     const all = [...new Set([...users.of(place), ...users.taking(name)])]
-    return { name, text: `still used by ${all.length === 0 ? 'the programs that load this file' : listed(all)}` }
+    return { name, text: `read by ${all.length === 0 ? 'the programs that get it from here' : listed(all)}` }
   }
 }
 
-/**
- * Indexes services by the locations that set their environment variables, and by the variables that those values refer
- * to.
- */
+/** Finds services by the places that set their environment variables, and by the variables that those values use. */
 class ServiceIndex {
   readonly #byPlace = new Map<string, Set<ServiceReader>>()
   readonly #byTaken = new Map<string, Set<ServiceReader>>()
@@ -83,12 +76,12 @@ class ServiceIndex {
     }
   }
 
-  /** Returns the services that receive the variable set at this location. */
+  /** The services that get the variable that is set at this place. */
   of(place: Origin['place']): readonly ServiceReader[] {
     return place.kind === 'lines' ? [...(this.#byPlace.get(`${place.file}:${place.line}`) ?? [])] : []
   }
 
-  /** Returns the services with an environment value that refers to `variable`. */
+  /** The services that use this variable in the value of one of their own. */
   taking(variable: string): readonly ServiceReader[] {
     return [...(this.#byTaken.get(variable) ?? [])]
   }

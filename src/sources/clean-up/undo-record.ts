@@ -1,16 +1,15 @@
 /**
- * The undo record, which contains everything that a clean-up removes so that it can be restored. Pure.
+ * The undo record: everything that a clean-up removes, so that it can be put back. Pure.
  *
  *   { format: 1, id, createdAt, source, contextKey: <hex>,
  *     rows:  [{ id, table, rowId, before: {column: value}, after: {…} | null }],
  *     files: [{ path, shown, before: <digest>, after: <digest>,
  *               hunks: [{ names, line, before: <bytes>, after: <bytes>, above: <context>, below: <context> }] }] }
  *
- * `<bytes>` is `{"text": "…"}`, or `{"base64": "…"}` if the lines are not valid UTF-8. The lines around a hunk may
- * contain other secrets, so `<context>` stores only their digest, keyed with `contextKey`.
+ * `<bytes>` is `{"text": "…"}`, or `{"base64": "…"}` where the lines are not UTF-8. The lines around a hunk may hold
+ * other secrets, so `<context>` has only a keyed digest of them; `contextKey` is the key.
  *
- * Invariant: a record that decodes successfully is complete. Records contain secrets, so they exist only in Vault and
- * in memory.
+ * Invariant: a record that can be decoded is complete. It holds secrets, and exists only in Vault and in memory.
  */
 import type { Columns, RowChange } from '../../airflow/db/index.ts'
 import {
@@ -26,20 +25,20 @@ import type { FinishPlan } from './finish-plan.ts'
 import { type Hunk, linesOf } from './text-edit.ts'
 import { isJsonObject } from '../../airflow/index.ts'
 
-/** The number of lines above and below a hunk that must be unchanged for an undo to locate the hunk. */
+/** How many lines above and below a hunk must be unchanged for its place to be recognised. */
 const CONTEXT_LINES = 2
 
 export interface Context {
-  /** The number of lines that the digest covers. Less than `CONTEXT_LINES` near the start or end of the file. */
+  /** How many lines the digest covers; fewer than usual at the ends of the file. */
   readonly lines: number
   readonly digest: string
 }
 
 export interface RecordedHunk {
   readonly names: readonly string[]
-  /** The hunk's 0-based line number in the cleaned file. */
+  /** The hunk's line in the file as the clean-up left it, from 0. */
   readonly line: number
-  /** The lines before and after the clean-up, as `latin1` strings. */
+  /** `latin1`. */
   readonly before: string
   readonly after: string
   readonly above: Context
@@ -49,7 +48,7 @@ export interface RecordedHunk {
 export interface RecordedFile {
   readonly path: string
   readonly shown: string
-  /** Digests of the whole file, before and after the clean-up. */
+  /** Digests of the whole file. */
   readonly before: string
   readonly after: string
   readonly hunks: readonly RecordedHunk[]
@@ -64,14 +63,14 @@ export interface UndoRecord {
   readonly id: string
   /** Unix ms. */
   readonly createdAt: number
-  /** A human-readable description of the source that was cleaned up. */
+  /** What was cleaned up, in words for people. */
   readonly source: string
   readonly digests: Digests
   readonly rows: readonly RecordedRow[]
   readonly files: readonly RecordedFile[]
 }
 
-/** Computes keyed digests of `latin1` strings. */
+/** Keyed digests of `latin1` text. */
 export class Digests {
   readonly #bytes: Buffer
   readonly #key: FingerprintKey
@@ -95,10 +94,7 @@ export class Digests {
     return { lines: there.length, digest: this.of(there.join('')) }
   }
 
-  /**
-   * Checks whether the lines above `at` match the recorded context. `isBelow` does the same for the lines starting at
-   * `at`.
-   */
+  /** Whether the lines above `at` are still the recorded ones. `isBelow` does the same for the lines from `at` on. */
   isAbove(lines: readonly string[], at: number, { lines: count, digest }: Context): boolean {
     return (count === CONTEXT_LINES || at === count) && at >= count && this.above(lines, at, count).digest === digest
   }
@@ -119,7 +115,7 @@ export interface RecordOptions {
   readonly id: string
   readonly createdAt: number
   readonly source: string
-  /** The digest key: 32 random bytes. */
+  /** 32 random bytes. */
   readonly contextKey: Buffer
 }
 
@@ -187,12 +183,10 @@ export function encodeRecord({ id, createdAt, source, digests, rows, files }: Un
 
 /** @throws {FinishError} 'finish-undo-broken'. */
 export function decodeRecord(value: Json): UndoRecord {
-  const record = new RecordParser(value, 'record')
+  const record = new RecordParser(value, 'the record')
   if (record.number('format') !== FORMAT) {
-    const text = "this version of Plenum does not support the undo record's format"
-    throw new FinishError('finish-undo-broken', text, {
-      hint: 'use the version of Plenum that wrote the record, or a newer one',
-    })
+    const text = 'the undo record is of a form that this version of Plenum does not know'
+    throw new FinishError('finish-undo-broken', text, { hint: 'use the version that wrote it, or a newer one' })
   }
   return {
     id: record.text('id'),
@@ -246,8 +240,8 @@ function decodeBytes(bytes: RecordParser): string {
 }
 
 /**
- * Reads typed fields from an undo record, and throws 'finish-undo-broken' if a field is missing or invalid. Errors name
- * the field but never include its value.
+ * Reads members of known types, or throws 'finish-undo-broken'. Its errors name the member, and show nothing of its
+ * value.
  */
 class RecordParser {
   readonly #record: Readonly<Record<string, Json>>
@@ -299,8 +293,8 @@ class RecordParser {
 
   refuse(key?: string): never {
     const where = key === undefined ? this.#name : `${this.#name}, ${key}`
-    throw new FinishError('finish-undo-broken', `cannot read the undo record: invalid data at ${where}`, {
-      hint: 'check whether Vault still has an older version of the record',
+    throw new FinishError('finish-undo-broken', `the undo record cannot be read: ${where}`, {
+      hint: 'older versions of it may still lie in Vault',
     })
   }
 }

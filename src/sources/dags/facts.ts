@@ -1,17 +1,14 @@
-/**
- * Plain data that describes how DAG code uses connections, variables and secrets. It contains names and locations,
- * never values.
- */
+/** What DAG code does with connections, variables and secrets, as plain data. It holds names and places, never values. */
 import type { FilePlace } from '../../base/findings/index.ts'
 
 export interface CodeFile {
-  /** The path relative to the project, with `/` separators. */
+  /** Relative to the project, with `/`. */
   readonly path: string
-  /** The file's content. It is not retained after use, so it may be a getter that reads the file. */
+  /** It is not kept, so it may be a getter that reads the file. */
   readonly text: string
 }
 
-/** A range of offsets in a file. */
+/** Offsets in the text of a file. */
 export interface TextSpan {
   readonly file: string
   readonly start: number
@@ -19,62 +16,56 @@ export interface TextSpan {
 }
 
 export interface Step extends FilePlace {
-  /** Whether the code runs every time Airflow parses a DAG file. */
+  /** Whether it runs each time that Airflow loads a DAG file. */
   readonly atParseTime: boolean
 }
 
-/** A location in the code that uses a connection, a variable or an environment variable. */
+/** One place that needs a connection, a variable or a name of the environment. */
 export interface Use extends Step {
   readonly kind: 'connection' | 'variable' | 'environment'
-  /** The id, with `*` for any part that is only known at run time, as in `*_key`. */
+  /** What is only known at run time is `*`, as in `*_key`. */
   readonly id: string
-  /**
-   * `read` fetches the value directly, `named` passes the id to an operator or hook, and `template` is a Jinja
-   * reference.
-   */
+  /** `read` asks for the value here; `named` hands the id to an operator or hook; `template` is Jinja. */
   readonly how: 'read' | 'named' | 'template' | 'written'
-  /** The name of the function, operator or hook that uses the id. */
+  /** The function, operator or hook. */
   readonly by: string
   readonly hasDefault: boolean
-  /** The Python variable or keyword argument that receives the value. */
+  /** The name or keyword that takes the value. */
   readonly into?: string | undefined
-  /** The keys that the code reads from a JSON variable. */
+  /** The keys that the code takes from a variable of JSON. */
   readonly keys?: readonly string[] | undefined
-  /** Set if the id is passed here to `by`, a project function that performs the read. `how` is then `named`. */
+  /** The read happens inside `by`, a function of the project that gets the id here. `how` is then `named`. */
   readonly isWrapped?: boolean | undefined
-  /** Set if the id is computed in a function with parameters, so the actual id may be known at its call sites. */
+  /** The id is computed in a function with parameters, so its callers may know it. */
   readonly isOpen?: boolean | undefined
-  /** Set if the use is in a script that creates connections or variables. Airflow does not load such scripts. */
+  /** The place is in a script that creates connections or variables. Airflow does not load such a file. */
   readonly isInScript?: boolean | undefined
-  /** For a write, the location of the string literal that contains the password, URI or secret variable's value. */
+  /** For a write: the string literal that gives the password, the URI or the value of a secret variable. */
   readonly literal?: TextSpan | undefined
-  /** The ids of the DAGs defined in this file or, if there are none, in the files that import it. */
+  /** The DAGs of this file, or else of the files that import it. */
   readonly dags: readonly string[]
 }
 
-/** A location where a secret ends up stored in plaintext. */
+/** A secret that reaches a place where it is kept in clear. */
 export interface Leak extends Step {
   readonly to: 'templated-argument' | 'xcom' | 'log' | 'environment'
-  /** A description of the secret, such as `the variable kiln_token`. */
+  /** For people: `the variable kiln_token`. */
   readonly secret: string
-  /** The argument, function or environment variable through which the secret leaks. */
+  /** The argument, function or name of the environment. */
   readonly through: string
 }
 
-/** A location where the project calls a secret store's client directly. */
+/** A client of a secret store that the project drives itself. */
 export interface OwnClient extends Step {
   readonly store: string
 }
 
 export interface DagFacts {
-  /**
-   * The paths of DAG files, plugins and the modules that they import. The other lists cover these files and templates,
-   * and `uses` also covers scripts.
-   */
+  /** The paths of DAG files, plugins and the modules that they import. The lists below are about these and templates, and `uses` also about scripts. */
   readonly files: readonly string[]
   readonly uses: readonly Use[]
   readonly leaks: readonly Leak[]
   readonly clients: readonly OwnClient[]
-  /** The first syntax error in each invalid file. The rest of such a file is still analyzed as far as possible. */
+  /** The first syntax error of each file that has one. The rest of such a file is read as far as possible. */
   readonly unparsed: readonly FilePlace[]
 }

@@ -1,22 +1,21 @@
 /**
- * Resolves Python expressions through names, imports within the project, dicts, attributes and the return values of
- * project functions. A name resolves to its latest assignment. An expression that cannot be resolved is returned
- * unchanged.
+ * Follows an expression to what it stands for: through names, imports inside the project, dicts, attributes and the
+ * results of the project's functions. A name means its latest assignment. What cannot be followed stays as it is.
  */
 import { type Call, type Expression, type Scope, UNKNOWN } from './scopes.ts'
 
-/** An expression and the scope in which its names are resolved. */
+/** An expression with the scope that gives its names their meaning. */
 export interface Value {
   readonly it: Expression
   readonly scope: Scope
-  /** The call that entered the current function, used to resolve its parameters. */
+  /** The call through which a function was entered, which gives its parameters their values. */
   readonly entered?: { readonly callee: Scope; readonly call: Call; readonly from: Value } | undefined
 }
 
-/** Returns the top-level scope of the project module that the file `from` imports as `module`. */
+/** The top scope of a module of the project, as the file `from` names it. */
 export type Importer = (module: string, from: string) => Scope | undefined
 
-/** The maximum number of steps per query, which guards against circular references. */
+/** Code may refer to itself in circles, so each question gets this many steps. */
 const MAX_STEPS = 300
 const MAX_TEXTS = 50
 
@@ -41,7 +40,7 @@ export class Follower {
     this.imported = imported
   }
 
-  /** Runs one step of a query, or returns `otherwise` if the query has exceeded `MAX_STEPS`. */
+  /** Runs one step of a question, unless the question has used up its steps. */
   #step<T>(otherwise: T, work: () => T): T {
     if (this.#depth === 0) this.#steps = 0
     this.#steps += 1
@@ -60,10 +59,7 @@ export class Follower {
     })
   }
 
-  /**
-   * Returns a value's dotted name with aliases resolved, such as `os.environ.get` or `PostgresHook().get_uri`. Unknown
-   * parts become `?`.
-   */
+  /** The dotted name behind aliases: `os.environ.get`, `PostgresHook().get_uri`. An unknown part is `?`. */
   nameOf(value: Value): string {
     return this.#step('?', () => {
       const found = this.follow(value)
@@ -79,7 +75,7 @@ export class Follower {
     })
   }
 
-  /** Returns the strings that a value may evaluate to, with `*` for parts that are only known at run time. */
+  /** The texts that a value may be, with `*` for what is only known at run time. */
   textsOf(value: Value): string[] {
     return this.#step(['*'], () => {
       const found = this.follow(value)
@@ -105,10 +101,7 @@ export class Follower {
     return it?.is === 'definition' ? it.scope : undefined
   }
 
-  /**
-   * Returns the project function that runs when `value` is called. Returns undefined for a task, because calling a task
-   * only adds it to its DAG.
-   */
+  /** The function of the project whose body runs when this is called. Calling a task only adds it to its DAG. */
   calleeOf(value: Value): Scope | undefined {
     const scope = this.definitionOf(value)
     if (scope?.kind === 'class') return this.definitionOf(this.member(scope, '__init__'))
@@ -116,7 +109,7 @@ export class Follower {
   }
 
   decoratorsOf({ decorators, parent: scope }: Scope): string[] {
-    // Resolve the decorator itself rather than its call, because only its name matters here.
+    // What a decorator of the project returns does not matter here: its name does.
     return scope ? decorators.map((it) => this.nameOf({ it: it.is === 'call' ? it.of : it, scope })) : []
   }
 
@@ -124,7 +117,7 @@ export class Follower {
     return this.decoratorsOf(scope).some((name) => /(?:task|sensor|\btask\.\w+|\b(?:setup|teardown|asset))$/.test(name))
   }
 
-  /** Looks up a member in a class or its base classes. */
+  /** What a class or one of its bases has under this name. */
   member(owner: Scope, name: string): Value | undefined {
     const method = owner.bindings.get(`self.${name}`)?.at(-1)?.value
     if (method?.is === 'definition') return bound(method.scope, `self.${name}`)
@@ -187,7 +180,7 @@ export class Follower {
     for (let scope: Scope | undefined = own; scope !== undefined; scope = scope.parent) {
       if (scope.kind === 'class' && scope !== own) continue
       const all = scope.bindings.get(name)
-      // A comprehension's loop variable appears in the source before the `for` clause that binds it.
+      // A comprehension uses its name before it binds it.
       const binding =
         scope === own
           ? (all?.findLast((one) => one.at <= at) ?? all?.find(({ value }) => value.is === 'element'))
@@ -198,10 +191,7 @@ export class Follower {
     return undefined
   }
 
-  /**
-   * Looks up a name that a module exports. `asking` is the import being resolved. It is excluded so that `from . import
-   * x` in a package refers to the submodule and not to the import itself.
-   */
+  /** `asking` is the import that asks: `from . import x` in a package means its module, and not itself. */
   #exported(top: Scope | undefined, name: string, asking?: Expression): Value | undefined {
     const found = top && (bound(top, name) ?? this.#starred(top, name))
     return found?.it === asking ? undefined : found

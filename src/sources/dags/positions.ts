@@ -1,4 +1,4 @@
-/** Converts offsets in a file to line and column numbers. */
+/** Turns offsets in a file into lines and columns. */
 import { LineCounter } from 'yaml'
 import type { FilePlace } from '../../base/findings/index.ts'
 

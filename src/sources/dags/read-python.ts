@@ -1,7 +1,4 @@
-/**
- * Parses Python files and retains only the extracted facts. In a large project, a second thread parses half of the
- * files.
- */
+/** Parses Python files and keeps their facts alone. In a large project a second thread takes half of them. */
 import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
@@ -16,12 +13,9 @@ import { moduleFinder, type Survey } from './survey.ts'
 import { firstError, syntaxOf } from './syntax.ts'
 import type { FilePlace } from '../../base/findings/index.ts'
 
-/**
- * In a project with at most this many files, every file is parsed so that all syntax errors are reported, and a second
- * thread is not worth its startup cost.
- */
+/** Up to this many files all are parsed, so that each syntax error is told, and a thread is not worth its start. */
 const FEW_FILES = 500
-/** The size limit of the cache of parsed imported modules, in source characters. */
+/** The characters of imported modules whose scopes are kept. */
 const MAX_KEPT = 16_000_000
 
 export interface Share {
@@ -37,7 +31,7 @@ export async function readPython(
 ): Promise<Map<string, ReadFile>> {
   const wanted = [...scripts, ...code].filter((path) => code.size <= FEW_FILES || telling.has(path))
   const imported = new Set(importers.keys())
-  // A worker thread can only load the built JavaScript, not the TypeScript sources.
+  // A thread cannot load the sources, only the build.
   if (wanted.length <= FEW_FILES || availableParallelism() < 2 || import.meta.url.endsWith('.ts'))
     return readShare({ files, wanted, imported, airflowModules })
   const half = new Set(wanted.splice(Math.ceil(wanted.length / 2)))
@@ -93,7 +87,7 @@ export async function readShare({ files, wanted, imported, airflowModules }: Sha
     const module = imported.has(path) ? kept.memo(path) : parsed(path)
     const placeOf = placesIn(path, module.text)
     const error = module.errorAt === undefined ? undefined : placeOf(module.errorAt)
-    // Clone the facts, because a string slice would keep the whole file's text in memory.
+    // A slice of a string keeps the whole file alive. Its copy does not.
     read.set(path, structuredClone({ ...pythonFacts(code, module, placeOf), top: module.top.key, error }))
   }
   return read

@@ -1,7 +1,6 @@
 /**
- * Decides, without parsing, which Python files are DAG code and which of those are worth parsing. DAG code is any file
- * that defines a DAG, task, hook or operator, any file under `dags` or `plugins`, and everything that those files
- * import.
+ * Decides, without parsing, which Python files are DAG code and which of them are worth parsing. DAG code is what has a
+ * DAG, task, hook or operator, what lies in `dags` or `plugins`, and all that these import.
  */
 import { posix } from 'node:path'
 import type { CodeFile } from './facts.ts'
@@ -10,13 +9,13 @@ import { append } from '../../base/collections/groups.ts'
 
 export interface Survey {
   readonly code: ReadonlySet<string>
-  /** The files that Airflow loads directly. */
+  /** Airflow loads these itself. */
   readonly loaded: ReadonlySet<string>
-  /** Scripts that create connections or variables. They are not included in `code`. */
+  /** Programs that create connections or variables. They are no part of `code`. */
   readonly scripts: ReadonlySet<string>
-  /** The files that contain a relevant keyword, or import a file that does. */
+  /** These have a word that matters, or import a file that has. */
   readonly telling: ReadonlySet<string>
-  /** The modules that read variables or connections, anywhere in the project. */
+  /** Modules that read variables or connections, wherever they are. */
   readonly airflowModules: readonly string[]
   readonly importers: ReadonlyMap<string, readonly string[]>
 }
@@ -35,9 +34,8 @@ const TELLING =
 const IMPORT = /^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^()]*\)|(?:\\\r?\n|.)*)/gm
 
 /**
- * Returns a function that resolves a module name to its file. Any folder may be on Python's path, so the match nearest
- * to the importing file wins. In a monorepo the module may be anywhere, but names such as `config` are ambiguous, so
- * the project-wide search only considers `airflowModules`.
+ * Finds the file of a module. Any folder may be on Python's path, so the one nearest to the importing file counts. In a
+ * monorepo it may be anywhere, but a name such as `config` says little: there only `airflowModules` are candidates.
  */
 export function moduleFinder(
   paths: Iterable<string>,
@@ -71,10 +69,7 @@ export function moduleFinder(
   }
 }
 
-/**
- * Returns the modules that an import may execute: each parent package, and the imported name, which may itself be a
- * module.
- */
+/** The modules that an import may run: the packages on the way, and the name, which may be a module. */
 export function modulesOf(module: string, name?: string): string[] {
   const whole = name === undefined ? module : submodule(module, name)
   const dots = whole.search(/[^.]|$/)
@@ -129,7 +124,7 @@ function roleOf(path: string, text: string): Role | undefined {
   if (TEST.test(path)) return undefined
   const knowsAirflow = KNOWS_AIRFLOW.test(text)
   if (!isInFolder) return knowsAirflow && HAS_PART.test(text) ? 'module' : undefined
-  // Skip standalone programs that a task launches, possibly in another image.
+  // A program that a task starts, perhaps in another image.
   const isProgram =
     text.includes('__main__') || /\/(?:docker|images?|scripts)\//.test(path.slice(path.search(IN_DAG_FOLDER)))
   if (!knowsAirflow && isProgram) return undefined

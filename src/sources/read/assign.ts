@@ -1,12 +1,13 @@
 /**
- * Assigns each imported entry to a project. The first of these that matches wins: a rule on the command line, the map
- * file, a project name in the id, the DAGs that mention the id. All other entries go to the holding project.
+ * Decides which project an imported object goes to. The first of these that gives an answer counts: the rules of the
+ * call, the map file, a project's name in the id, the DAGs that mention the id. Everything else goes to the holding
+ * project.
  *
- * Invariant: evidence that points to two projects is ignored. A wrong assignment would expose a secret to the wrong
- * client, whereas entries in the holding project are reported and can be moved later.
+ * Invariant: evidence that points at two projects decides nothing. A wrong project would hand a secret to a wrong
+ * reader; what goes to the holding project is reported and can be moved later.
  *
- * Project names match as whole words: `trading` matches `project_trading_api` and `Trading-API`, but not `tradings`. If
- * one name is part of another (`trading` and `trading-eu`), the longer one wins.
+ * Names count as whole words: `trading` is in `project_trading_api` and `Trading-API`, not in `tradings`. Where one
+ * name is part of another (`trading` in `trading-eu`) the longer one is meant.
  */
 import { isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
 import { ImportError } from './found.ts'
@@ -18,15 +19,15 @@ export interface ProjectRule {
 }
 
 export interface ProjectRules {
-  /** The rules from the command line. The first match wins. */
+  /** Rules of the call. The first that matches decides. */
   readonly rules: readonly ProjectRule[]
-  /** The rules from the map file. An exact id takes precedence over patterns, which are tried in order. */
+  /** Rules of the map file. One with the exact id decides before patterns, and patterns decide in their order. */
   readonly map: readonly ProjectRule[]
-  /** The projects declared in plenum.yaml. */
+  /** Declared in plenum.yaml. */
   readonly projects: readonly string[]
-  /** Maps an id to the DAG folder that mentions it, if exactly one does. Built by `mentionsOf`. */
+  /** By id: the only folder of DAGs that mentions it. `mentionsOf` finds them. */
   readonly mentions: ReadonlyMap<string, string>
-  /** The fallback project for entries that match nothing. */
+  /** The project for objects for which nothing decides. */
   readonly holding: string
 }
 
@@ -34,24 +35,21 @@ export type Assignment = { readonly project: string } & (
   | { readonly because: 'rule' | 'map'; readonly pattern: string }
   | { readonly because: 'name' }
   | { readonly because: 'dags'; readonly folder: string }
-  /** Nothing matched. If the id contains several project names, `candidates` lists them. */
+  /** `candidates`: projects whose names are in the id, when there are several. */
   | { readonly because: 'holding'; readonly candidates: readonly string[] }
 )
 
-/**
- * Checks whether the user assigned this id explicitly or by a pattern. The catch-all pattern `*` only counts as a
- * default.
- */
+/** Whether the user has named this id or a pattern for it. A rule for everything is only a default. */
 export function isExplicitRule(assignment: Assignment): boolean {
   return 'pattern' in assignment && assignment.pattern !== '*'
 }
 
-/** Assigns an id to a project. `aliases` are other spellings of the id that rules may also match. */
+/** `aliases`: other spellings of the id, which rules may name as well. */
 export type Assigner = (id: string, kind: FoundKind, ...aliases: readonly string[]) => Assignment
 
 /**
- * Compiles the rules into a function that can be called for many ids.
- * @throws {ImportError} 'import-project-name' if a project name is invalid.
+ * Prepares the rules once, for many ids.
+ * @throws {ImportError} 'import-project-name' for a project that no hub can declare.
  */
 export function projectAssigner({ rules, map, projects, mentions, holding }: ProjectRules): Assigner {
   for (const { project } of [...rules, ...map]) requireProjectName(project)
@@ -77,15 +75,12 @@ export function projectAssigner({ rules, map, projects, mentions, holding }: Pro
 export function requireProjectName(project: string): void {
   if (isProjectName(project)) return
   const lower = project.toLowerCase()
-  throw new ImportError('import-project-name', `${JSON.stringify(project)} is not a valid project name`, {
-    hint: isProjectName(lower) ? `use lower case: ${lower}` : PROJECT_NAME_FORM,
+  throw new ImportError('import-project-name', `${JSON.stringify(project)} cannot be the name of a project`, {
+    hint: isProjectName(lower) ? `write ${lower}` : PROJECT_NAME_FORM,
   })
 }
 
-/**
- * Returns a function that finds the map rule for an id. Exact ids are indexed, so lookups stay fast even with thousands
- * of rules.
- */
+/** Ids are looked up, so that a map of thousands of lines costs no more than one of ten. */
 function ruleIndex(map: readonly ProjectRule[]): (id: string, kind: FoundKind) => ProjectRule | undefined {
   const patterns = map.filter(({ pattern }) => !isExact(pattern))
   const exact = new Map<string, ProjectRule>()
@@ -103,12 +98,12 @@ interface NamedProject {
   readonly words: string
 }
 
-/** Lowercases a string and surrounds each word with `_`, so that `Trading-EU` becomes `_trading_eu_`. */
+/** The words of a text in lower case, with `_` on both sides of each: `Trading-EU` gives `_trading_eu_`. */
 function wordsOf(text: string): string {
   return `_${text.toLowerCase().replaceAll(/[^\p{L}\p{N}]+/gu, '_')}_`.replaceAll(/_{2,}/g, '_')
 }
 
-/** Returns the projects whose names appear in `text`, except names that are part of a longer match. */
+/** Finds the projects that a text names. A name that is only part of another name found there does not count. */
 function projectsIn(text: string, projects: readonly NamedProject[]): string[] {
   const words = wordsOf(text)
   const found = projects.filter((project) => words.includes(project.words))
@@ -120,9 +115,8 @@ function projectsIn(text: string, projects: readonly NamedProject[]): string[] {
 }
 
 /**
- * Returns the project for a DAG folder: the declared project whose name appears in the folder's name, or else a new
- * project named after the folder. Returns undefined if several projects match or the folder's name is not a valid
- * project name.
+ * The project of a folder of DAGs: the declared one that the folder's name contains, else a new one with the folder's
+ * name. Undefined where the name contains several projects, or cannot be a project's name.
  */
 function projectOfFolder(folder: string, projects: readonly NamedProject[]): string | undefined {
   const candidates = projectsIn(folder, projects)

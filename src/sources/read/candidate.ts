@@ -1,8 +1,8 @@
 /**
- * Evaluates each found entry on its own, to determine where it would be stored in Vault or why it is skipped.
- * `select.ts` then compares the remaining entries with each other.
+ * Judges one found object by itself: where it would go in Vault, or why it is left out. `select.ts` then compares the
+ * objects that remain with each other.
  *
- * Invariant: every rejected entry also produces a finding, so that it cannot be overlooked.
+ * Invariant: an object that is refused here also gives a finding, so that nobody overlooks it.
  */
 import {
   checkConnectionId,
@@ -28,22 +28,22 @@ import {
 } from './selection.ts'
 import type { Speller, Spelling } from './spelling.ts'
 
-/** The Vault entry that a found value is imported into, either as the whole entry or as one field. */
+/** The entry in Vault that a found object becomes, or of which it becomes a field. */
 export interface Target extends Pick<ImportedEntry, 'id' | 'project' | 'because' | 'reason'> {
-  /** Notes that explain the spelling of the id. */
+  /** Notes that say why its id is spelled like this. */
   readonly notes: readonly Note[]
 }
 
 export interface Candidate {
   readonly kind: EntryKind
   /**
-   * The Vault entries to create. If the id is needed in several spellings, each spelling gets its own entry with the
+   * Where it goes. There are several targets where the id is needed in several spellings: each gets an entry with the
    * same value.
    */
   readonly targets: readonly [Target, ...Target[]]
-  /** The field name, if an environment variable is imported as one field of the entry. */
+  /** The field's name, where an environment variable becomes one field of the entry. */
   readonly field: string | undefined
-  /** The entry's data. For a single field, `{"value": "<text>"}`. */
+  /** The data of the entry; for a field, `{"value": "<text>"}`. */
   readonly data: Sensitive<JsonObject>
   readonly found: FoundEntry
 }
@@ -60,7 +60,7 @@ export type Judgement =
   | { readonly kind: 'candidate'; readonly candidate: Candidate; readonly findings: readonly Finding[] }
   | Refusal
 
-/** The maximum entry size in bytes. Vault's limit is 1 MiB, including its own overhead. */
+/** The largest entry, in bytes. Vault's limit is 1 MiB, which includes what Vault adds itself. */
 export const MAX_BYTES = 1_000_000
 
 export type NameClassifier = (
@@ -77,9 +77,8 @@ export interface JudgeOptions extends SelectOptions {
 export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
   const spellings = spellingsOf(found, options)
   if (!isAsked([found.id, ...spellings.map(({ id }) => id)], found.kind, options))
-    return leave(found, 'not-asked', 'excluded by --only or --except', undefined)
-  // Check for placeholders before classifying the name, because a reference such as `op://…` would be classified as
-  // configuration.
+    return leave(found, 'not-asked', 'was not asked for', undefined)
+  // Before the class, because a reference such as `op://…` looks like configuration.
   const standIn = found.kind === 'name' && options.names === 'none' ? undefined : standInOf(found)
   if (standIn !== undefined) {
     const { text, hint } = notAValue(standIn)
@@ -96,38 +95,31 @@ export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
     return leave(
       found,
       'declared',
-      'plenum.yaml already declares a source for this value',
-      'declare the entry as external to import it',
+      'plenum.yaml says where its value comes from',
+      'declare it as external to import it',
     )
   }
   const claimed = declared.find(({ isByTeam }) => isByTeam === true)
   const ruled = claimed && options.assign(candidate.targets[0].id, found.kind, found.id)
   if (ruled !== undefined && 'pattern' in ruled && ruled.project !== claimed?.project) {
-    const text = `the entry is assigned to ${ruled.project} (${reasonOf(ruled)}), but is declared in the project file of ${claimed?.project}`
+    const text = `is assigned to ${ruled.project} (${reasonOf(ruled)}), but the file of ${claimed?.project} declares it`
     const rule = `--project ${shellQuote(`${candidate.targets[0].id}=${claimed?.project}`)}`
-    return refuse(
-      found,
-      'import-other-team',
-      text,
-      `remove the declaration, or assign the entry to the project that declares it: ${rule}`,
-    )
+    return refuse(found, 'import-other-team', text, `remove that declaration, or give the entry to that team: ${rule}`)
   }
   const isWanted = declared.length > 0 || options.withDefaults || isNamed(found, options.only)
   if (!isWanted && isUntouchedDefault(found)) {
     return leave(
       found,
       'default',
-      "one of Airflow's default connections, never edited",
-      'pass --with-defaults to import it',
+      "one of Airflow's own default connections, never edited",
+      '--with-defaults imports it',
     )
   }
   if (byteLength(found.data) > MAX_BYTES) return tooLarge(found)
   return placed
 }
 
-/**
- * Checks whether `--only` and `--except` select an entry. `names` lists every name that those options can match it by.
- */
+/** Whether the user asked for this object. `names`: every name by which `--only` and `--except` may mean it. */
 export function isAsked(
   names: readonly string[],
   kind: FoundEntry['kind'],
@@ -149,16 +141,11 @@ export function byteLength(data: Sensitive<JsonObject>): number {
 }
 
 export function tooLarge(found: FoundEntry): Refusal {
-  const text = `the value exceeds the limit of ${MAX_BYTES.toLocaleString('en-US')} bytes for a Vault entry`
-  return refuse(
-    found,
-    'import-too-large',
-    text,
-    'store the value in a file or an object store, and put only its path in the entry',
-  )
+  const text = `is larger than ${MAX_BYTES.toLocaleString('en-US')} bytes, which is more than an entry in Vault may have`
+  return refuse(found, 'import-too-large', text, 'keep it in a file or an object store, and the path to it here')
 }
 
-/** Checks whether `only` lists this exact id, as opposed to a pattern that matches it. */
+/** Whether `only` has exactly this id, and not just a pattern for it. */
 function isNamed({ id, kind }: FoundEntry, only: readonly string[]): boolean {
   return only.some((pattern) => isExact(pattern) && splitPattern(pattern).text === id && matches(pattern, id, kind))
 }
@@ -169,15 +156,14 @@ function judgeClass(found: FoundEntry, { names, classes, classify }: JudgeOption
     found.data.map(({ value }) => (typeof value === 'string' ? value : '')),
   )
   const text = `${CLASS_WORDS[kind]} (${because})`
-  if (names === 'none')
-    return leave(found, 'name-class', text, 'pass --names secrets or --names variables to import it')
-  return classes.includes(kind) ? undefined : leave(found, 'name-class', text, `pass --class ${kind} to import it`)
+  if (names === 'none') return leave(found, 'name-class', text, '--names secrets or --names variables imports it')
+  return classes.includes(kind) ? undefined : leave(found, 'name-class', text, `--class ${kind} imports it`)
 }
 
 const CLASS_WORDS = {
   secret: 'looks like a secret',
   configuration: 'looks like configuration',
-  unknown: 'may or may not be a secret',
+  unknown: 'may be a secret or not',
 } as const
 
 function place(found: FoundEntry, spellings: Spellings, options: JudgeOptions): Judgement {
@@ -193,10 +179,7 @@ function place(found: FoundEntry, spellings: Spellings, options: JudgeOptions): 
   }
 }
 
-/**
- * Assigns a service secret with the id `<project>/<name>`. The project comes from the id, unless a command-line rule or
- * the map file overrides it.
- */
+/** `<project>/<name>`: the source names the project, unless a rule of the call or the map says otherwise. */
 function placeSecret(found: FoundEntry, { assign }: JudgeOptions): Judgement {
   const slash = found.id.indexOf('/')
   const own = slash === -1 ? undefined : found.id.slice(0, slash)
@@ -206,14 +189,14 @@ function placeSecret(found: FoundEntry, { assign }: JudgeOptions): Judgement {
   const home =
     own === undefined || isRuled
       ? homeOf(assigned)
-      : ({ project: own, because: 'source', reason: 'project specified by the source' } as const)
+      : ({ project: own, because: 'source', reason: 'the source names it' } as const)
   if (!isProjectName(home.project)) {
-    const text = `${JSON.stringify(home.project)} is not a valid project name`
+    const text = `${JSON.stringify(home.project)} cannot be the name of a project`
     return refuse(
       found,
       'import-project-name',
       text,
-      `pass --project 'secret:${found.id}=PROJECT' to assign the secret to another project`,
+      `--project 'secret:${found.id}=PROJECT' assigns it to another one`,
     )
   }
   const id = `${home.project}/${name}`
@@ -240,13 +223,13 @@ function entryOf(
   const targetOf = ({ id, because }: Spelling): Target => {
     const known = declared.get(`${kind}:${id}`)
     const [asked, alias] = found.kind === 'name' ? [found.id, id] : [id, found.id]
-    // Environment variable names contain the id in upper case, so let rules match that spelling too.
+    // The name of an environment variable has the id in capitals, and so may a rule.
     const aliases = found.environmentName === undefined ? [alias] : [alias, id.toUpperCase()]
     const home =
       known === undefined
         ? homeOf(assign(asked, found.kind, ...aliases))
         : ({ project: known.project, because: 'declared', reason: 'declared in plenum.yaml' } as const)
-    const text = `${name} is imported ${id === name ? 'under the same name' : `as ${id}`}: ${because}`
+    const text = `${name} is imported as ${id === name ? 'it is written' : id}: ${because}`
     return { ...home, id, notes: because === undefined ? [] : [{ kind: 'normalised', text }] }
   }
   return { kind, targets: [targetOf(first), ...others.map(targetOf)], field: undefined, data: found.data, found }
@@ -266,28 +249,28 @@ function reasonOf(assignment: Assignment): string {
     case 'map':
       return `map file: ${assignment.pattern}`
     case 'name':
-      return 'project name appears in the id'
+      return 'named in it'
     case 'dags':
-      return `only mentioned by DAGs in ${assignment.folder}`
+      return `only DAGs in ${assignment.folder} mention it`
     case 'holding':
       return assignment.candidates.length === 0
-        ? 'no matching project found'
-        : `id matches several projects: ${assignment.candidates.join(' and ')}`
+        ? 'nothing says where it belongs'
+        : `names ${assignment.candidates.join(' and ')}`
   }
 }
 
-/** This id is not allowed in plenum.yaml, because it has a special meaning as a JavaScript object key. */
+/** An id that plenum.yaml cannot hold, because JavaScript gives this key of an object a special meaning. */
 const PROTO = '__proto__'
 
 function secretFinding(name: string): IdFinding | undefined {
   if (/^[A-Za-z0-9_.-]{1,200}$/.test(name) && !/^\.{1,2}$/.test(name)) return undefined
-  const text = 'a secret name must be 1 to 200 letters, digits, "_", "." or "-", and cannot be "." or ".."'
-  return { severity: 'error', text, hint: 'rename the secret in the source, or skip it with --except' }
+  const text = 'the name of a secret has 1 to 200 letters, digits, "_", "." and "-", and is not . or ..'
+  return { severity: 'error', text, hint: 'rename it in the source, or leave it out with --except' }
 }
 
 function checked(found: FoundEntry, finding: IdFinding | undefined, candidate: Candidate): Judgement {
   if (candidate.targets[0].id.split('/').includes(PROTO))
-    return refuse(found, 'import-id', `${PROTO} is not a valid id`, 'rename the entry in the source')
+    return refuse(found, 'import-id', `${PROTO} cannot be an id`, 'rename it in the source')
   if (finding?.severity === 'error') return refuse(found, 'import-id', finding.text, finding.hint)
   const findings = finding === undefined ? [] : [findingOf(found, 'warning', 'import-id', finding.text, finding.hint)]
   return { kind: 'candidate', candidate, findings }

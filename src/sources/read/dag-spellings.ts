@@ -1,19 +1,18 @@
 /**
- * Finds how DAGs capitalize the ids that they look up (`tide_table`, `Tide_Table`). This matters because an environment
- * variable matches its id in any case, whereas a Vault path is case-sensitive.
+ * Finds out how DAGs spell the ids that they ask for (`tide_table`, `Tide_Table`). An environment variable answers for
+ * every spelling of its id, but a path in Vault only for one.
  *
- * Files are searched, not parsed as Python. A lookup is a string literal or YAML value that equals the id, or a
- * template reference (`{{ var.value.X }}`, `{{ conn.X.host }}`). Identifiers, comments and `os.environ["X"]` do not
- * count. A mapping key usually means something else (`env={"X": "{{ var.value.x }}"}`), so it counts only if there is
- * no other lookup of that id.
+ * Files are searched, not parsed as Python. A file asks for an id with a quoted text that is the id and nothing else,
+ * with such a value in YAML, and with a reference in a template (`{{ var.value.X }}`, `{{ conn.X.host }}`).
+ * Identifiers, comments and `os.environ["X"]` do not count. A key of a mapping mostly names something else (`env={"X":
+ * "{{ var.value.x }}"}`): it counts only where nothing else asks for that id.
  *
- * Invariant: a doubtful spelling is included. An extra spelling only creates an unused entry, whereas a missing one
- * breaks a DAG.
+ * Invariant: in doubt a spelling counts. One too many is only an entry that nobody reads; one too few breaks a DAG.
  */
 import { mentionsInJinja } from '../dags/templates.ts'
 import type { DagFile } from './dag-mentions.ts'
 
-/** Maps each upper-cased id to its spellings, and each spelling to the first file that uses it. */
+/** By id in capitals, as in the name of its environment variable: its spellings, and the first file that has each. */
 export type AskedSpellings = ReadonlyMap<string, ReadonlyMap<string, string>>
 
 /** Finds how the files spell these ids. `ids` may be in any case. */
@@ -23,11 +22,11 @@ export function askedSpellings(files: readonly DagFile[], ids: readonly string[]
   const keys = new Map<string, Map<string, string>>()
   for (const { path, text } of files) {
     for (const { id, isKey } of askedIn(path, text)) {
-      const upper = id.toUpperCase()
-      if (!wanted.has(upper)) continue
+      const capitals = id.toUpperCase()
+      if (!wanted.has(capitals)) continue
       const all = isKey ? keys : asked
-      const spellings = all.get(upper) ?? new Map<string, string>()
-      all.set(upper, spellings)
+      const spellings = all.get(capitals) ?? new Map<string, string>()
+      all.set(capitals, spellings)
       if (!spellings.has(id)) spellings.set(id, path)
     }
   }
@@ -40,16 +39,13 @@ interface Asked {
 }
 
 function* askedIn(path: string, text: string): Generator<Asked> {
-  // Skip string literals in SQL, because they are data and not lookups.
+  // In SQL a quoted text is a value and asks for nothing.
   if (!/\.sql$/i.test(path)) yield* quotedIn(text)
   if (/\.ya?ml$/i.test(path)) yield* scalarsIn(text)
   for (const { id } of mentionsInJinja(text)) yield { id, isKey: false }
 }
 
-/**
- * Matches a string literal. The earlier alternatives consume text that must be skipped: comments, environment lookups
- * and triple-quoted strings.
- */
+/** First what is skipped (comments, the process environment, texts of several lines), then a quoted text. */
 const QUOTED = new RegExp(
   [
     /#.*/,
@@ -69,13 +65,13 @@ function* quotedIn(text: string): Generator<Asked> {
   }
 }
 
-/** Matches the separators between unquoted YAML scalars. `quotedIn` handles quoted scalars. */
+/** What separates the unquoted scalars of YAML. `quotedIn` finds the quoted ones. */
 const BETWEEN = /((?:^|\s)#.*|[\n,[\]{}]|:(?=\s))/m
 
 function* scalarsIn(text: string): Generator<Asked> {
   const parts = text.split(BETWEEN)
   for (let at = 0; at < parts.length; at += 2) {
-    // Strip any list dash, anchor or tag in front of the id.
+    // Removes the dash of a list, an anchor or a tag before the id.
     yield { id: (parts[at] ?? '').trim().replace(/^(?:[-&!]\S*\s+)+/, ''), isKey: parts[at + 1] === ':' }
   }
 }

@@ -1,6 +1,4 @@
-/**
- * Reports a file that was damaged when it was saved or copied, before a parser reports a misleading syntax error. Pure.
- */
+/** Reports a source that was saved or copied wrongly, before a parser blames its syntax. Pure. */
 import { savingFault } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
 

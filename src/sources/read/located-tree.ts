@@ -1,5 +1,5 @@
 /**
- * The tree that YAML and JSON files are parsed into. Every item records its line numbers, and scalars are kept as
+ * The tree into which YAML and JSON files are parsed. Every entry knows its lines, and scalars stay as they are
  * written.
  */
 import type { Finding } from './found.ts'
@@ -12,14 +12,14 @@ export interface Span {
 
 export interface YamlItem {
   readonly node: YamlNode
-  /** The range from the item's key or list dash to the end of its value. */
+  /** From the key, or the dash, to the end of the value. */
   readonly span: Span
 }
 
 export interface YamlScalar {
   readonly kind: 'scalar'
   readonly text: string
-  /** Whether the scalar is unquoted, in which case it may be a number, a boolean or null. */
+  /** Without quotes: it may mean a number, a boolean or nothing. */
   readonly isPlain: boolean
   readonly tag: string | undefined
 }
@@ -39,7 +39,7 @@ export interface YamlList {
 export type YamlNode = YamlScalar | YamlMap | YamlList
 
 export interface LocatedOptions {
-  /** The file name to show in findings. */
+  /** The file's name as people know it, for findings. */
   readonly shown: string
   readonly text: string
   readonly findings: Finding[]

@@ -1,31 +1,29 @@
-/** The types through which importers receive files. Importers never access the disk themselves. */
+/** Files in the form in which importers get them. Importers never read the disk themselves: their callers do. */
 import { isUtf16 } from '../../base/text/index.ts'
 import type { Reading, SourceKind, ValueLocation } from './found.ts'
 
 export { type DecodedText, decodeText } from '../../base/text/index.ts'
 
 export interface TextFile {
-  /** The path as the caller passed it, for display: `.env`, `../hub/docker-compose.yml`. */
+  /** As the caller named it: `.env`, `../hub/docker-compose.yml`. */
   readonly shown: string
-  /** The absolute path. */
+  /** Absolute. */
   readonly path: string
   readonly bytes: Buffer
-  /** Whether the file was decrypted from the SOPS dotenv format, which has no quoting or trailing comments. */
+  /** It was decrypted from the dotenv format of SOPS, which has no quotes and no comments after a value. */
   readonly isSopsDotenv?: boolean
 }
 
 export interface TextFiles {
-  /**
-   * Reads a file, resolving a relative path against the folder `from`. Returns undefined if the file cannot be read.
-   */
+  /** `from`: the folder that a relative path begins at. Undefined when it cannot be read. */
   read(path: string, from?: string): TextFile | undefined
 }
 
-export const UTF16_INSTRUCTION = 'Plenum does not edit UTF-16 files; save the file as UTF-8 and run the command again'
+export const UTF16_INSTRUCTION = 'Plenum does not edit UTF-16 files: save it as UTF-8 and run this again'
 
 /**
- * Returns the location of the lines that set a name, for `--finish` to edit. For a UTF-16 file it returns manual
- * instructions instead, because edits work on UTF-8 bytes.
+ * The place of lines that set a name. `--finish` can edit them, but not in a UTF-16 file, because edits work on the
+ * bytes of UTF-8: people remove those by hand.
  */
 export function placeOfLines(
   file: TextFile,
@@ -36,10 +34,10 @@ export function placeOfLines(
     : { kind: 'lines', file: file.path, ...lines }
 }
 
-/** The entries, findings and facts from one file. */
+/** What one file holds. */
 export type FileContent = Pick<Reading, 'found' | 'findings' | 'facts'>
 
-/** Reads each file separately and combines the results into one `Reading`. */
+/** The reading of a source whose files are read one by one. */
 export function readEach(
   source: SourceKind,
   files: readonly TextFile[],

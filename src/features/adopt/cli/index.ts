@@ -1,2 +1,2 @@
-/** The prompts of `plenum adopt` that other commands reuse. */
+/** What other commands use of `plenum adopt`. */
 export { ask, showProposal } from './prompts.ts'

@@ -1,6 +1,6 @@
 /**
- * Decides which pods need a connection or variable when teams are isolated. A team's tasks run with the team's role.
- * Everything else runs with the central role, which can read only entries shared with all teams. Pure.
+ * Decides which pods need a connection or variable when teams are apart. A team's tasks run with its role. Everything
+ * else runs with the central role, which reads only what is shared with all. Pure.
  */
 import { teamOfDagFile } from '../../../core/kubernetes/team-policy.ts'
 import type { DeclaredEntry } from '../../../hub/index.ts'
@@ -10,11 +10,9 @@ import { matchesText } from '../../../sources/read/patterns.ts'
 export interface Code {
   readonly uses: readonly Use[]
   readonly files: readonly CodeFile[]
-  /** The repository folder that Airflow uses as its DAG folder, if the chart values specify one. */
+  /** The folder of the repository that is Airflow's DAG folder, if the values say so. */
   readonly dagFolder: string | undefined
-  /**
-   * The chart's `config` as JSON. Options such as `remote_log_conn_id` refer to a connection that every process needs.
-   */
+  /** The chart's `config` as JSON. Options such as `remote_log_conn_id` name a connection for every process. */
   readonly config: string
   readonly teams: readonly string[]
 }
@@ -22,7 +20,7 @@ export interface Code {
 export interface Reader {
   /** Undefined for the central role. */
   readonly team: string | undefined
-  /** A phrase that describes the client. It follows the words "needed by" in messages. */
+  /** Ends the sentence "It is needed by". */
   readonly why: string
 }
 
@@ -40,7 +38,7 @@ export function readersOf({ kind, id }: Entry, code: Code): Reader[] {
   ]
 }
 
-/** Returns the narrowest sharing that covers every client of the entry. Undefined if only the owning team reads it. */
+/** The least sharing that serves all readers. Undefined if the owner is the only one. */
 export function sharingFor(entry: Entry, code: Code): DeclaredEntry['sharedWith'] {
   if (entry.kind === 'secret') return undefined
   const readers = readersOf(entry, code).map(({ team }) => team)
@@ -49,7 +47,7 @@ export function sharingFor(entry: Entry, code: Code): DeclaredEntry['sharedWith'
   return others.length === 0 ? undefined : others
 }
 
-/** Returns the first client that needs a declared entry but does not have access to it. */
+/** The first reader that does not get a declared entry. */
 export function refusedReader(entry: Entry & Pick<DeclaredEntry, 'sharedWith'>, code: Code): Reader | undefined {
   const { project, sharedWith = [] } = entry
   if (sharedWith === 'all') return undefined
@@ -66,7 +64,7 @@ function readersOfUse(use: Use, code: Code): Reader[] {
   const defining = (file: CodeFile): boolean =>
     use.dags.some((dag) => [`"${dag}"`, `'${dag}'`, `def ${dag}(`].some((text) => file.text.includes(text)))
   const dagFiles = [...own, ...code.files.filter(defining)].filter(({ text }) => /\bDAG\(|@(?:\w+\.)?dag\b/.test(text))
-  if (dagFiles.length === 0) return [{ team: undefined, why: `code outside any team's DAGs (${place})` }]
+  if (dagFiles.length === 0) return [{ team: undefined, why: `code outside of a team's DAGs (${place})` }]
   const texts = [...own, ...dagFiles].map(({ text }) => text)
   if (texts.some((text) => IS_DEFERRED.test(text)) || /default_deferrable":"?true/i.test(code.config))
     return [{ team: undefined, why: `the triggerer (${place})` }]

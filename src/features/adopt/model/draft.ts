@@ -1,40 +1,34 @@
-/**
- * The pending edits to a project's files. Every step edits this draft, so that one diff shows all changes before
- * anything is written.
- */
+/** A project's files as they will be. Every step edits the draft, so that one diff shows all before anything is written. */
 import { posix } from 'node:path'
 import { setVariable } from '../../../sources/clean-up/index.ts'
 import { NotEditable, parseDotenv } from '../../../hub/index.ts'
 import { appendLine } from '../../../base/text/edit.ts'
 
-/** A note or instruction for the user. Never contains a secret value. */
+/** Something that a person has to know or do. It holds no value. */
 export interface Remark {
   readonly where: string
   readonly text: string
-  /** Whether the remark only explains why something is unchanged. Such remarks are omitted from the summary. */
+  /** It only says why something stays as it is, and is left out of the short output. */
   readonly isDetail?: boolean
 }
 
-/** The pending file contents. Paths are relative to the project's folder and use `/`. */
+/** Paths lead from the project's folder, with `/`. */
 export class Draft {
   readonly remarks: Remark[] = []
-  /** The path of the `.env` next to the files that start Airflow. */
+  /** The `.env` beside the files that start Airflow. */
   readonly dotenv: string
   readonly #original: (path: string) => string | undefined
   readonly #nameOf: (path: string) => string
   #texts = new Map<string, string>()
 
-  /** `nameOf` maps all links to a file to one path, so that each file has a single draft. */
+  /** `nameOf` gives one path for all links to a file, so that it has one draft. */
   constructor(original: (path: string) => string | undefined, nameOf: (path: string) => string, home: string) {
     this.dotenv = posix.join(home, '.env')
     this.#nameOf = nameOf
     this.#original = original
   }
 
-  /**
-   * Returns the drafted text, or an empty string if the file does not exist.
-   * @throws {NotEditable} if it is not a text file.
-   */
+  /** A file that is not there is empty. @throws {NotEditable} for one that is no text. */
   read(path: string): string {
     return this.#texts.get(this.#nameOf(path)) ?? this.#original(path) ?? ''
   }
@@ -52,12 +46,12 @@ export class Draft {
     return [...this.#texts.keys()].sort()
   }
 
-  /** Applies all of the edits in `work` or none of them. A `NotEditable` error is recorded as a remark. */
+  /** Makes all edits of `work` or none. A refusal becomes a remark. */
   attempt(where: string, work: () => void): boolean {
     return this.refusalOf(where, work) === undefined
   }
 
-  /** Like `attempt`, but returns the error for callers that need the reason. */
+  /** The same, for a caller that needs the reason. */
   refusalOf(where: string, work: () => void): NotEditable | undefined {
     const [texts, remarks] = [new Map(this.#texts), this.remarks.length]
     try {
@@ -75,16 +69,16 @@ export class Draft {
     this.write(path, appendLine(this.read(path), line))
   }
 
-  /** Returns a variable from `.env`, or an empty string if it is not set. */
+  /** A variable of `.env`. One that is not set is empty. */
   variable(name: string): string {
     return parseDotenv(this.read(this.dotenv), new Map()).values.get(name)?.value.reveal() ?? ''
   }
 
-  /** Sets a variable in `.env`, and makes sure that git ignores the file. */
+  /** Sets a variable of `.env`, and keeps that file out of git. */
   setVariable(name: string, value: string): void {
     if (this.variable(name) === value) return
     const text = setVariable(this.read(this.dotenv), name, value)
-    if (text === undefined) throw new NotEditable(`cannot write ${name} to ${this.dotenv}`)
+    if (text === undefined) throw new NotEditable(`${this.dotenv} cannot take ${name}`)
     this.write(this.dotenv, text)
     const beside = posix.join(posix.dirname(this.dotenv), '.gitignore')
     const isIgnored = /^[/*]*\.env\*?\s*$/m.test(this.read(beside)) || /^\**\.env\*?\s*$/m.test(this.read('.gitignore'))

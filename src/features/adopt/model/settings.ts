@@ -1,7 +1,4 @@
-/**
- * Reads and edits Airflow settings, by environment variable name, in airflow.cfg, Helm values, compose files and env
- * files. Pure.
- */
+/** Airflow's settings in the four kinds of files that hold them, read and changed by the name of their variable. Pure. */
 import { environmentName } from '../../../airflow/render.ts'
 import { statementsOf } from '../../../sources/clean-up/dotenv-statements.ts'
 import { setVariable } from '../../../sources/clean-up/index.ts'
@@ -35,11 +32,7 @@ export function settingsInText(path: string, text: string): Setting[] {
   return editorOf(path).read(text)
 }
 
-/**
- * Changes a setting, or removes it if `value` is undefined. In a compose file, only services that already have the
- * setting are changed.
- * @throws {NotEditable}
- */
+/** `undefined` removes it. In a compose file it changes for the services that have it. @throws {NotEditable} */
 export function setSetting(draft: Draft, path: string, name: string, value: string | undefined): void {
   draft.write(path, editorOf(path).write(draft.read(path), name, value))
 }
@@ -56,7 +49,7 @@ const ENV: Format = {
     const own = statementsOf(text).filter((one) => one.name === name)
     if (value === undefined) return own.reduceRight((rest, { start, end }) => splice(rest, start, end, ''), text)
     const edited = setVariable(text, name, value)
-    if (edited === undefined) throw new NotEditable(`cannot write ${name} to this env file`)
+    if (edited === undefined) throw new NotEditable(`${name} cannot be written there`)
     return edited
   },
 }
@@ -74,7 +67,7 @@ const COMPOSE: Format = {
   },
 }
 
-/** The values format of the official Airflow chart. */
+/** The values of Airflow's own chart. */
 const HELM: Format = {
   read(text) {
     const yaml = new SharedYaml(text)
@@ -89,7 +82,7 @@ const HELM: Format = {
     const yaml = new SharedYaml(text)
     const ruling = ['extraEnv', 'extraSecrets', 'extraConfigMaps'].find((key) => textOf(yaml.at([key])).includes(name))
     if (ruling !== undefined)
-      throw new NotEditable(`${ruling} sets ${name} and would override an edit; change the setting there`)
+      throw new NotEditable(`${ruling} has ${name}, and would overrule an edit: change it there`)
     yaml.drop(['env'], (one) => valueAt(one, ['name']) === name)
     if (value === undefined) yaml.remove(['config', ...optionOf(name)])
     else yaml.set(['config', ...optionOf(name)], value)
@@ -112,10 +105,7 @@ const CFG: Format = {
   },
 }
 
-/**
- * Matches a section header, or an option with its continuation lines. A closing brace in the first column counts as a
- * continuation line.
- */
+/** A section's head, or an option with the lines that continue it. A brace in the first column is meant as one of those. */
 const CFG_PART = /^\[(.+)\]|^(\w+)[ \t]*[=:]([^\n]*(?:\n(?:[ \t]+[^\s#;]|\})[^\n]*)*)\n?/gm
 
 function optionsIn(text: string): { name: string; value: string; start: number; end: number }[] {

@@ -1,6 +1,6 @@
 /**
- * Edits YAML that shares content through anchors and merge keys, as compose files do. Key paths refer to the resolved
- * document. Each edit is made where the value is actually written, so it applies to everything that shares the value.
+ * Edits YAML whose parts are shared by anchors and merge keys, as those of compose files are. Keys name a value as its
+ * reader sees it, and the edit is made where that value is written: once for all that share it.
  */
 import { isAlias, isMap, isNode, isPair, isScalar, isSeq, parseDocument, visit, type YAMLMap, type YAMLSeq } from 'yaml'
 import { type ParsedText, parseText } from '../../../hub/document.ts'
@@ -12,20 +12,15 @@ import { lineEndOf, splice } from '../../../base/text/edit.ts'
 
 type Keys = readonly string[]
 
-const LAYOUT = 'the YAML is invalid, or has a layout that Plenum cannot edit'
+const LAYOUT = 'its YAML cannot be read, or has a layout that Plenum cannot edit'
 
-/**
- * An editable YAML document. Every method throws {NotEditable} if the edited text does not produce the requested value.
- */
+/** Every method throws {NotEditable} where the text does not come to mean what was asked. */
 export class SharedYaml {
   #parsed: ParsedText
   #plain: Json
   readonly #addsToBase: boolean
 
-  /**
-   * If `addsToBase` is true, new keys are added to the mapping that is merged in with `<<`, not to the mapping that
-   * merges it.
-   */
+  /** With `addsToBase`, a new key of a mapping goes into the one that it merges. */
   constructor(text: string, addsToBase = false) {
     this.#plain = plainOf(text)
     this.#parsed = parseText(text)
@@ -49,7 +44,7 @@ export class SharedYaml {
     return [this.at(keys) ?? []].flat()
   }
 
-  /** Returns the YAML tag of a value, such as `!override`. */
+  /** Such as `!override`. */
   tagAt(keys: Keys): string | undefined {
     const node = this.#resolved(this.#parsed.document.getIn(this.#placeOf(keys), true))
     return isNode(node) ? node.tag : undefined
@@ -64,12 +59,12 @@ export class SharedYaml {
     if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
   }
 
-  /** Removes a value, along with any value in a merged mapping that it was overriding. */
+  /** Also removes what the value had hidden in a merged mapping. */
   remove(keys: Keys): void {
     while (this.at(keys) !== undefined) this.#become(setUnchecked(this.#parsed, this.#placeOf(keys), undefined))
   }
 
-  /** Adds an item to a list, unless the list already contains it. */
+  /** Adds an item to a list, unless it is there. */
   add(keys: Keys, item: Json): void {
     const items = this.listAt(keys)
     if (items.some((one) => isSameJson(one, item))) return
@@ -83,14 +78,14 @@ export class SharedYaml {
     if (!isSameJson(this.at(keys), [...items, item])) throw new NotEditable(LAYOUT)
   }
 
-  /** Removes the matching items from a list. */
-  drop(keys: Keys, matches: (item: Json) => boolean): void {
+  /** Takes items out of a list. */
+  drop(keys: Keys, isMeant: (item: Json) => boolean): void {
     const items = this.listAt(keys)
-    const rest = items.filter((item) => !matches(item))
+    const rest = items.filter((item) => !isMeant(item))
     if (rest.length === items.length) return
     const list = this.#listOf(keys)
     if (list.flow === true || rest.length === 0) return this.set(keys, rest)
-    const gone = list.items.filter((_, index) => matches(items[index] ?? null)).filter(isNode)
+    const gone = list.items.filter((_, index) => isMeant(items[index] ?? null)).filter(isNode)
     this.#become(
       gone.reduceRight(
         (text, node) => splice(text, lineEndBefore(text, startOf(node)), lineEndAfter(text, endOf(text, node)), ''),
@@ -101,8 +96,8 @@ export class SharedYaml {
   }
 
   /**
-   * Gives an aliased or merged value its own definition, so that later edits affect nothing else. An anchored mapping
-   * becomes a new mapping that merges the anchor. A list is copied if `mayCopy` is true.
+   * Gives a value that comes from an alias or a merge a place of its own, so that later edits reach nobody else. A mapping
+   * merges its anchor. A list is copied, if `mayCopy`.
    */
   unshare(keys: Keys, mayCopy: boolean): void {
     const { document } = this.#parsed
@@ -118,13 +113,13 @@ export class SharedYaml {
     if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
   }
 
-  /** Makes the mapping at `key` merge the inherited mapping that it currently overrides. */
+  /** Lets the mapping `key` merge the one that it hides. */
   mergeHidden(keys: Keys, key: string): void {
     const [own, hidden] = this.#layersOf(this.#parsed.document.getIn(keys, true)).flatMap((map) =>
       this.#layersOf(map.get(key, true)).slice(0, 1),
     )
     if (own === undefined || hidden?.anchor === undefined)
-      throw new NotEditable(`it does not override an inherited ${key} that has a YAML anchor`)
+      throw new NotEditable(`it hides no ${key} that has an anchor`)
     if (own.flow === true || this.#layersOf(own).length > 1) throw new NotEditable(LAYOUT)
     const at = startOf(own)
     const indent = ' '.repeat(this.#parsed.lines.linePos(at).col - 1)
@@ -139,11 +134,11 @@ export class SharedYaml {
 
   #listOf(keys: Keys): YAMLSeq {
     const list = this.#resolved(this.#parsed.document.getIn(this.#placeOf(keys), true))
-    if (!isSeq(list)) throw new NotEditable(`${keys.join('.')} is not a list`)
+    if (!isSeq(list)) throw new NotEditable(`${keys.join('.')} is no list`)
     return list
   }
 
-  /** Returns the key path at which the value is written in the file, or should be written. */
+  /** The keys under which the value is written, or is to be written. */
   #placeOf(keys: Keys): Keys {
     let node: unknown = this.#parsed.document.contents
     let place = keys
@@ -157,7 +152,7 @@ export class SharedYaml {
     return place
   }
 
-  /** Returns a mapping and the mappings that it merges, in order of precedence. */
+  /** A mapping and those that it merges, in the order in which they count. */
   #layersOf(node: unknown): YAMLMap[] {
     const map = this.#resolved(node)
     if (!isMap(map)) return []
@@ -185,12 +180,12 @@ function branchOf(value: Json): Branch | string {
   return new Map(Object.entries(value).map(([key, one]) => [key, branchOf(one)]))
 }
 
-/** Parses the YAML. The parser's error messages are not shown, because they quote the file's contents. */
+/** The library's messages are not passed on, because they quote the file. */
 function plainOf(text: string): Json {
   const document = parseDocument(text, { merge: true, logLevel: 'error' })
   if (document.errors.length > 0) throw new NotEditable(LAYOUT)
   try {
-    // The JSON round trip rejects circular aliases.
+    // The way through JSON refuses an alias that holds itself.
     return JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 }))) as Json
   } catch {
     throw new NotEditable(LAYOUT)

@@ -1,8 +1,8 @@
 /**
- * Handles a client's request, and responds in the format of Vault's API.
+ * Answers a client's request in Vault's words.
  *
- * Invariant: only the path and version of a read under `<mount>/data/` are sent to Vault. The agent responds to token
- * and mount lookups itself, so its own token is never exposed.
+ * Invariant: only the path and version of a read below `<mount>/data/` reach Vault. The agent itself answers what clients
+ * ask about their token and the mount, so that its token never leaves it.
  */
 import { exactJsonText, type Json, parseExactJson } from '../../../base/sensitive/index.ts'
 import { encodePath, type JsonRecord, VaultUsageError } from '../../../vault/index.ts'
@@ -31,43 +31,42 @@ const MAX_URL_LENGTH = 2000
 
 export async function answer({ method, url = '', headers }: Asked, serving: Serving): Promise<Reply> {
   const { keeper, mount, role, namespace, isSocket } = serving
-  // Blocks DNS rebinding: a web page whose hostname resolves to 127.0.0.1 still sends that hostname in the Host header.
+  // A page whose name was pointed at 127.0.0.1 still sends that name.
   if ((!isSocket && !LOOPBACK.test(String(headers['host']))) || 'origin' in headers || 'sec-fetch-site' in headers)
-    return refusal(403, 'rejects browser requests, and hosts other than 127.0.0.1 or localhost')
-  if (method !== 'GET') return refusal(405, 'is read-only and does not require a login')
+    return refusal(403, 'answers no browser, and only as 127.0.0.1 or localhost')
+  if (method !== 'GET') return refusal(405, 'only reads, and needs no login')
   const path = pathOf(url)
-  if (path === undefined) return refusal(400, 'received an invalid path')
+  if (path === undefined) return refusal(400, 'cannot use this path')
   if (path === 'sys/health')
     return reply(200, { initialized: true, sealed: false, standby: false, agent: { role, ...keeper.state } })
-  // Blocks SSRF: a program that was tricked into fetching a URL sends neither of these headers.
+  // A program that was talked into fetching a URL sends neither.
   if (!('x-vault-token' in headers || 'x-vault-request' in headers))
-    return refusal(412, 'requires the header X-Vault-Request: true, or an X-Vault-Token header with any value')
-  if (headers['x-vault-wrap-ttl']) return refusal(400, 'does not support response wrapping')
+    return refusal(412, 'needs the header X-Vault-Request: true, or any X-Vault-Token')
+  if (headers['x-vault-wrap-ttl']) return refusal(400, 'wraps no answers')
   const wanted = headers['x-vault-namespace']
-  if (wanted && bare(String(wanted)) !== bare(namespace ?? '')) return refusal(403, 'serves a different namespace')
+  if (wanted && bare(String(wanted)) !== bare(namespace ?? '')) return refusal(403, 'serves another namespace')
   if (path === 'auth/token/lookup-self') return reply(200, { data: { display_name: role, ttl: 0, renewable: false } })
   if (`${path}/`.startsWith(`sys/internal/ui/mounts/${encodePath(mount)}/`))
     return reply(200, { data: { path: `${mount}/`, type: 'kv', options: { version: '2' } } })
-  if (!path.startsWith(`${encodePath(mount)}/data/`)) return refusal(403, `only allows reads under ${mount}/data/`)
+  if (!path.startsWith(`${encodePath(mount)}/data/`)) return refusal(403, `only reads below ${mount}/data/`)
   const query = /^[^?]*(?:\?(?:version=(\d{1,9}))?)?$/.exec(url)
-  if (query === null) return refusal(400, 'accepts only the query parameter "version"')
+  if (query === null) return refusal(400, 'takes no parameter but version')
   const version = Number(query[1] ?? 0)
   return replyOf(await keeper.read(version === 0 ? path : `${path}?version=${version}`))
 }
 
 function replyOf(found: CacheResult): Reply {
   if (found === 'shut-out') return refusal(403, 'cannot log in: permission denied')
-  // Never respond with 404 during an outage, because clients would conclude that the secret does not exist.
-  if (found === 'away')
-    return refusal(503, 'cannot reach Vault and has no sufficiently recent cached response for this path')
+  // Never 404, which would say that the secret does not exist.
+  if (found === 'away') return refusal(503, 'cannot reach Vault, and has no answer for this that is young enough')
   const { status, text } = found.said
   const ageSeconds = Math.floor(found.ageMs / 1000)
   if (!found.isStale || status !== 200) return { status, text: text.reveal(), ageSeconds }
-  const warnings = [`plenum agent cannot reach Vault: this cached response is ${ageSeconds} s old`]
+  const warnings = [`plenum agent cannot reach Vault: this answer is ${ageSeconds} s old`]
   return { ...reply(status, { ...(parseExactJson(text.reveal()) as JsonRecord), warnings }), ageSeconds }
 }
 
-/** Returns the normalized path under `/v1/`, or undefined if it is invalid or could resolve to another path. */
+/** The path below `/v1/` in one spelling. Undefined if it could lead elsewhere. */
 function pathOf(url: string): string | undefined {
   if (!url.startsWith('/v1/') || url.length > MAX_URL_LENGTH) return undefined
   try {

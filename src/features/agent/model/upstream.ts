@@ -1,7 +1,4 @@
-/**
- * Sends requests to Vault with the agent's role, without retries, and distinguishes Vault's error responses from an
- * outage.
- */
+/** Asks Vault as the agent's role, without retries, and tells Vault's own word from an outage. */
 import { createHash } from 'node:crypto'
 import { PROBE } from '../../../core/audit-log/record.ts'
 import { exactJsonText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -11,7 +8,7 @@ import { AGENT_FILE, type AgentFile } from '../../../core/credentials/agent-file
 import type { VaultResponse, UpstreamFailure, Upstream } from './cache.ts'
 import { agentLogin } from './login.ts'
 
-/** The longest that a client waits if Vault hangs. hvac times out after 30 s. */
+/** A client waits so long at most when Vault freezes. hvac gives up after 30 s. */
 const TIMEOUT_MS = 5000
 const REFUSALS: ReadonlySet<VaultErrorCode> = new Set([
   'vault-denied',
@@ -28,14 +25,14 @@ export async function openUpstream(
   now: () => number,
 ): Promise<Upstream & { close(): Promise<void> }> {
   const login = agentLogin(folder, file, env, now)
-  // Ignore VAULT_ADDR, because on a worker it probably points to the agent itself.
+  // On a worker VAULT_ADDR is likely to name the agent itself.
   const connection = await folderConnection(folder, AGENT_FILE, file, {
     ...env,
     VAULT_ADDR: undefined,
     VAULT_NAMESPACE: undefined,
   })
   const pem = file.certificate === undefined ? undefined : readIn(folder, file.certificate)
-  let canRetryLogin = false
+  let mayDoBetter = false
   const client = new VaultClient({
     ...connection,
     ...(pem === undefined ? {} : { clientCert: pem, clientKey: pem }),
@@ -44,25 +41,24 @@ export async function openUpstream(
     now,
     tokens: {
       token: (transport) => login.token(transport),
-      // Disable the client's built-in retry, which would lose a 403 if Vault became unavailable just afterwards. `read`
-      // retries instead.
+      // The client's own second try would lose a 403 if Vault went away just after it.
       invalidate(used: Sensitive<string>) {
-        canRetryLogin = login.invalidate(used)
+        mayDoBetter = login.invalidate(used)
         return false
       },
     },
   })
   const read = async (key: string, isIdleMiss = false): Promise<VaultResponse | UpstreamFailure> => {
     const first = await readOnce(client, key, isIdleMiss)
-    if ('trouble' in first || first.status !== 403 || !canRetryLogin) return first
+    if ('trouble' in first || first.status !== 403 || !mayDoBetter) return first
     const second = await readOnce(client, key, isIdleMiss)
     return 'trouble' in second && second.trouble === 'away' ? first : second
   }
   return {
     read,
     async probe() {
-      const response = await read('auth/token/lookup-self')
-      return 'trouble' in response ? response : undefined
+      const said = await read('auth/token/lookup-self')
+      return 'trouble' in said ? said : undefined
     },
     close: () => client.close(),
   }
@@ -75,13 +71,12 @@ async function readOnce(
 ): Promise<VaultResponse | UpstreamFailure> {
   const [path = '', version] = key.split('?version=')
   try {
-    // Mark idle refreshes as probes. Otherwise `plenum monitor` would count the same miss again at each refresh.
+    // Without the mark, `plenum monitor` would count one miss again at each refresh.
     const query = { ...(version === undefined ? {} : { version }), ...(isIdleMiss ? { [PROBE]: '1' } : {}) }
     const { status, body } = await client.request('GET', path, { query, exactNumbers: true })
     return responseOf(status, body)
   } catch (error) {
-    // The platform token cannot be read. Treat that as a rejected login, because without a login the agent would not
-    // notice a revocation.
+    // The platform's token cannot be read. Without a login the agent would not learn of a revocation.
     if (error instanceof VaultUsageError && error.code === 'vault-setting')
       return { trouble: 'shut-out', why: error.message }
     if (!(error instanceof VaultError)) throw error

@@ -1,17 +1,16 @@
 /**
- * Generates the pipeline file for GitHub Actions or GitLab CI. Pure.
+ * The text of a pipeline for GitHub Actions or GitLab CI. Pure.
  *
- * The pipeline has three jobs: `check` has no credential, `plan` has a credential that cannot read values, and only
- * `apply` gets the values. Plenum is installed from a tarball in the repository, because the name `plenum` on npm
- * belongs to an unrelated package.
+ * It has three jobs: `check` has no credential, `plan` has one that reads no value, and only `apply` gets the values.
+ * Plenum comes from a tarball in the repository, because its name on npm's registry belongs to somebody else.
  */
 import { stringify } from 'yaml'
 import { type Hub, type Pipeline, pipelineFile, type PipelineScope } from '../../../hub/index.ts'
 
-/** The settings of a pipeline. Every string is a plain name that needs no quoting. */
+/** Each text in it is a plain name, which needs no quotes. */
 export interface PipelineDescription extends PipelineScope, Pick<Pipeline, 'system' | 'branch'> {
   readonly name: string
-  /** The hub's folder, relative to the repository root. Empty if the hub is at the root. */
+  /** The hub's folder, from the root of the repository. Empty for the root. */
   readonly folder: string
   readonly approle: boolean
   readonly variables: readonly string[]
@@ -25,16 +24,14 @@ const INSTALL = [
   'npm ci --ignore-scripts --no-audit --no-fund',
 ]
 
-/** Returns the variable names in the `env` references of one project, or of all projects. */
+/** The names in the `env` references of one project, or of all. */
 export function variablesOf({ entries }: Hub, project: string | undefined): string[] {
   const own = entries.filter((entry) => project === undefined || entry.project === project)
   const names = own.flatMap(({ fields }) => [...fields.values()].flatMap((one) => (one.kind === 'env' ? one.name : [])))
   return [...new Set(names)].sort()
 }
 
-/**
- * Returns the name under which CI stores the variable. GitHub does not allow secret names that start with `GITHUB_`.
- */
+/** The name under which CI keeps the value. GitHub allows no secret that begins with `GITHUB_`. */
 export function secretName(system: Pipeline['system'], variable: string): string {
   return system === 'github' && /^GITHUB_/i.test(variable) ? `PLENUM_${variable}` : variable
 }
@@ -62,7 +59,7 @@ function scopeOf({ environment, project, folder }: PipelineDescription): string 
 
 function commandsOf(one: PipelineDescription, base: string): { check: string[]; plan: string; apply: string } {
   const plan = `${PLENUM} ci plan ${scopeOf(one)} --base ${base}`
-  // A team's pipeline skips `doctor`, so that other teams' findings cannot block it.
+  // The findings of other teams must not stop a team.
   const doctor = one.project === undefined ? [`${PLENUM} doctor ${one.folder}`.trimEnd()] : []
   return {
     check: [`${plan} --offline`, ...doctor],
@@ -117,7 +114,7 @@ function gitlab(one: PipelineDescription): object {
   const commands = commandsOf(one, '"$CI_MERGE_REQUEST_DIFF_BASE_SHA"')
   const identity = approle ? {} : { id_tokens: { PLENUM_ID_TOKEN: { aud: name } } }
   const request = `${MERGE_REQUEST} && $CI_MERGE_REQUEST_TARGET_BRANCH_NAME == "${branch}"`
-  // Inherit no cache, artifact or script from the repository's other jobs, which could otherwise read the values.
+  // No cache, artifact or script of the repository's other jobs comes near the values.
   const common = { image: 'node:24-bookworm', inherit: { default: ['tags'] }, dependencies: [], before_script: INSTALL }
   const review = { stage: 'test', ...common, variables: { GIT_DEPTH: '0' } }
   return {
@@ -131,8 +128,7 @@ function gitlab(one: PipelineDescription): object {
     [`${name}:apply`]: {
       stage: 'deploy',
       ...common,
-      // Do not inherit default variables: any included file could set one, such as NODE_OPTIONS or a substitute for a
-      // missing password.
+      // Any included file can set a default variable, such as NODE_OPTIONS or a stand-in for a missing password.
       inherit: { ...common.inherit, variables: false },
       rules: ['push', 'web'].map((by) => ({
         if: `$CI_PIPELINE_SOURCE == "${by}" && $CI_COMMIT_BRANCH == "${branch}"`,

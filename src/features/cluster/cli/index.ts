@@ -1,2 +1,2 @@
-/** The parts of `plenum cluster` that other commands use. */
+/** What other commands use of `plenum cluster`. */
 export { identitiesOf } from './key-input.ts'

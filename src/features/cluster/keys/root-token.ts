@@ -1,7 +1,4 @@
-/**
- * Gets a root token, either from the file that `init` wrote or, once that token is revoked, from a quorum of key
- * shares.
- */
+/** The two ways to a root token: the file that `init` wrote, and a quorum of shares once that token has ended. */
 import { unlessDenied } from '../../../core/apply/index.ts'
 import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -39,8 +36,8 @@ export async function firstRootToken(
   const cluster = await findOwnCluster(hub, options)
   const [token] = await openKeyFiles(cluster.keys, 'root-token', options.identities)
   if ((await lookUp(cluster, staticToken(token))) !== undefined) return token
-  throw new CommandError('cluster-root-refused', 'the initial root token is no longer valid', {
-    hint: 'run `plenum login --admin` to log in as the administrator, or pass --generate to create a new root token from key shares',
+  throw new CommandError('cluster-root-refused', 'the first root token has ended', {
+    hint: '`plenum login --admin` signs the administrator in; --generate makes a new root token from shares',
   })
 }
 
@@ -53,10 +50,10 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
   const { threshold } = node.seal
   const given = await sharesFrom(cluster, options)(threshold)
   const shares = [...new Map(given.map((share) => [share.reveal(), share])).values()]
-  // Key shares may be enough without a token, so an expired session must not cause a failure.
-  const current = tokensAtHand(cluster)
-  const isExpired = loginSource(hub, cluster.endpoint) === 'session' && (await lookUp(cluster, current)) === undefined
-  const tokens = isExpired ? noToken : current
+  // Shares alone may do, so an expired login must not stop this.
+  const atHand = tokensAtHand(cluster)
+  const isExpired = loginSource(hub, cluster.endpoint) === 'session' && (await lookUp(cluster, atHand)) === undefined
+  const tokens = isExpired ? noToken : atHand
   for (const api of ['generate-root-token', 'generate-root'] as const) {
     try {
       const token = await withClient(openNode(cluster, node.address, tokens), (client) =>
@@ -69,25 +66,18 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
     }
     throw new CommandError(
       'unseal-shares',
-      `${threshold} different key shares are needed, but ${shares.length} were provided`,
+      `${threshold} different shares are needed, and ${shares.length} were given`,
       {
-        hint: 'provide all the shares in a single command',
+        hint: 'give all of them in one call',
       },
     )
   }
-  throw new CommandError(
-    'cluster-root-refused',
-    'this cluster allows only a logged-in administrator to generate a root token',
-    {
-      hint: `run \`plenum login --admin\`. If no one can log in, restart the nodes with ${openingFor(cluster)} (docs/cluster-keys.md)`,
-    },
-  )
+  throw new CommandError('cluster-root-refused', 'this cluster makes a root token only for an administrator', {
+    hint: `run \`plenum login --admin\`. If nobody can, restart the nodes with ${openingFor(cluster)} (docs/cluster-keys.md)`,
+  })
 }
 
-/**
- * Describes the setting that allows generating a root token with key shares and no token. Vault and OpenBao each ignore
- * the other's setting.
- */
+/** The setting that lets shares alone generate a root token. Each server ignores the other's. */
 function openingFor({ described }: FoundCluster): string {
   const settings = {
     vault: '`enable_unauthenticated_access = ["generate-root"]` at the top level of their configuration',
@@ -98,7 +88,7 @@ function openingFor({ described }: FoundCluster): string {
     : settings[described.server]
 }
 
-/** Returns the token provider that other commands would use, or `noToken` if there is no login. */
+/** The token that other commands would use, which may be none. */
 export function tokensAtHand({ hub, endpoint }: FoundCluster, as: 'operator' | 'renew' = 'operator'): TokenProvider {
   try {
     return tokensFor(hub, { as, endpoint })
@@ -109,7 +99,7 @@ export function tokensAtHand({ hub, endpoint }: FoundCluster, as: 'operator' | '
   }
 }
 
-/** Looks up a token. Returns undefined if it is not valid. */
+/** Undefined for a token that is not valid. */
 export async function lookUp(
   { endpoint, signal }: FoundCluster,
   tokens: TokenProvider,

@@ -1,2 +1,2 @@
-/** The parts of `plenum credentials` that other commands use. */
+/** What other commands use of `plenum credentials`. */
 export { sayRenewal } from './output.ts'

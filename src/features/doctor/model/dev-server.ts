@@ -1,13 +1,10 @@
-/**
- * Detects compose services that run a Vault or OpenBao dev server. Shared by `doctor`, which reports them, and `adopt`,
- * which replaces them.
- */
+/** The one test for a dev server of Vault or OpenBao among compose services. Doctor reports them, and adopt replaces them. */
 
 export interface ServerSigns {
   readonly image: string | undefined
-  /** The service's entrypoint and command. */
+  /** Entry point and command. */
   readonly command: string
-  /** The names of the service's environment variables. */
+  /** The names of its environment variables. */
   readonly names: readonly string[]
 }
 
@@ -22,9 +19,9 @@ export function hasRootToken({ names }: Pick<ServerSigns, 'names'>): boolean {
 export function isDevServer(signs: ServerSigns): boolean {
   const { image, command } = signs
   const isVault = hasRootToken(signs) || isVaultImage(image)
-  // The Vault and OpenBao images start a dev server by default.
+  // Without a command, the images start a dev server.
   if (command.trim() === '') return isVault
   if (!/\bserver\b[^]*\s--?dev\b/.test(command)) return false
-  // A service with only `build:` has no image name to check, so check its command instead.
+  // A service that is only built has no image to go by.
   return isVault || (image === undefined && /^\s*(?:\S*(?:vault|bao)\s+)?server\b/.test(command))
 }

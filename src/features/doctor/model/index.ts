@@ -1,7 +1,7 @@
 /**
- * Finds problems with an Airflow project's secrets: files -> facts (`gather.ts`, `read/`) -> findings (`rules/`).
+ * Says what is wrong with the secrets of an Airflow project: files -> facts (`gather.ts`, `read/`) -> findings (`rules/`).
  *
- * Invariants: no project code is run, and no finding contains a secret value.
+ * Invariants: nothing of the project is run, and no finding holds a value.
  */
 export { definitionsIn, foldersOf, prefixOf } from './backends.ts'
 export { baselineText, withoutKnown } from './baseline.ts'

@@ -1,6 +1,4 @@
-/**
- * Sorts findings in the order in which they should be fixed: by level, then by position in `RULES`, then by location.
- */
+/** Puts findings in the order in which they are best mended: by level, then as the table of rules has them, then by place. */
 import type { DoctorFinding, Level } from './rule.ts'
 import { RULES } from './rules/index.ts'
 

@@ -1,28 +1,19 @@
-/**
- * A rule is a pure function from facts to the locations of problems. The general explanation of each rule is in
- * `src/base/findings`.
- */
+/** A rule is a pure function from facts to the places where something is wrong. `src/base/findings` has its general words. */
 import type { FilePlace, FindingCode } from '../../../base/findings/index.ts'
 import type { Facts } from './facts.ts'
 
 export type Level = 'error' | 'warning' | 'note'
 
 export interface Hit {
-  /**
-   * A position in a file, whose path is relative to the project folder and uses `/`. A string describes a location that
-   * is not a file, such as a Vault path.
-   */
+  /** The file is relative to the examined folder, with `/`. A text names a place that is no file, such as a Vault. */
   readonly at: FilePlace | string
-  /**
-   * The id, setting or service that the finding is about. A baseline identifies a finding by this id, the code and the
-   * file.
-   */
+  /** The id, setting or service that it is about. With the code and the file it identifies a finding in a baseline. */
   readonly id?: string | undefined
-  /** Describes this occurrence of the problem. Never contains a secret value. */
+  /** What is wrong in this case. It never holds a value. */
   readonly text: string
-  /** Overrides the default hint for the rule's code. Set only when there is more specific advice. */
+  /** Only where the case has more to say than the catalogue. */
   readonly hint?: string | undefined
-  /** Defaults to the rule's level. */
+  /** Default: that of the rule. */
   readonly level?: Level | undefined
 }
 
@@ -33,10 +24,10 @@ export interface Rule {
 }
 
 export interface DoctorFinding {
-  /** One of Plenum's finding codes, or another tool's code prefixed with the tool's name, such as `ruff/AIR301`. */
+  /** One of the catalogue, or that of another tool behind its name: `ruff/AIR301`. */
   readonly code: string
   readonly severity: Level
-  /** The human-readable location, such as `.env:12:1`. */
+  /** For people: `.env:12:1`. */
   readonly where: string
   readonly at: FilePlace | undefined
   readonly id: string | undefined
@@ -46,8 +37,8 @@ export interface DoctorFinding {
 
 export function findingOf({ code, level }: { readonly code: string; readonly level: Level }, hit: Hit): DoctorFinding {
   const { id, text, hint } = hit
-  const common = { code, severity: hit.level ?? level, id, text, hint }
-  if (typeof hit.at === 'string') return { ...common, where: hit.at, at: undefined }
+  const said = { code, severity: hit.level ?? level, id, text, hint }
+  if (typeof hit.at === 'string') return { ...said, where: hit.at, at: undefined }
   const { file, line, column } = hit.at
-  return { ...common, where: `${file}:${line}:${column}`, at: { file, line, column } }
+  return { ...said, where: `${file}:${line}:${column}`, at: { file, line, column } }
 }

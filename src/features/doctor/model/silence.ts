@@ -1,7 +1,4 @@
-/**
- * Suppresses findings that have a `# plenum: ignore CODE, CODE -- reason` comment on the same line, or on its own line
- * directly above.
- */
+/** A comment in the line of a finding, or alone in the line above, silences it: `# plenum: ignore CODE, CODE -- reason`. */
 import { type DoctorFinding, findingOf } from './rule.ts'
 
 const COMMENT = /(?:#|;|--|\/\/) *plenum: *ignore +(.*)/
@@ -34,7 +31,7 @@ export function withoutSilenced(
         found,
         findingOf(
           { code: 'doctor-no-reason', level: 'warning' },
-          { at, id: code, text: `the ignore comment for ${code} is missing a reason` },
+          { at, id: code, text: `the comment on ${code} gives no reason` },
         ),
       ]
     silenced.push(found)

@@ -1,2 +1,2 @@
-/** The lifecycle CLI helpers that other features' commands use. */
+/** What the command lines of other features use. */
 export { withServerOnDemand } from './on-demand.ts'

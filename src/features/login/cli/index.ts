@@ -1,4 +1,4 @@
-/** The login and logout subcommands of `plenum cluster`. */
+/** What `plenum cluster` uses of `plenum login`. */
 import { defineCommand } from '../../../terminal/command.ts'
 import { LOGIN_OPTIONS } from './options.ts'
 import { LOGOUT_COMMAND } from './spec.ts'

@@ -1,14 +1,14 @@
-/** The options of `plenum login`. No option accepts a secret as its value. */
+/** The options of `plenum login`. None of them takes a secret. */
 import type { Flags } from '../../../terminal/globals.ts'
 
 export const LOGIN_OPTIONS = {
   '--invite': {
-    help: 'prompt for an invite link and set your password',
+    help: 'set your password with an invite link, which is asked for',
     conflicts: ['user', 'admin', 'oidc', 'token', 'mount'],
   },
   '--user <name>': { help: 'log in with a password', conflicts: ['admin', 'oidc', 'token'] },
   '--admin [name]': {
-    help: 'log in as a cluster administrator',
+    help: "log in as a cluster's administrator",
     preset: 'admin',
     conflicts: ['oidc', 'token', 'mount'],
   },
@@ -23,8 +23,8 @@ export const LOGIN_OPTIONS = {
     conflicts: ['invite', 'user', 'admin', 'token', 'passwordFile'],
   },
   '--no-open': 'print the OIDC address instead of opening a browser',
-  '--token': { help: 'log in with a Vault token from a prompt or standard input', conflicts: ['mount'] },
-  '--mount <path>': 'mount path of the auth method (default: plenum-HUB, or oidc)',
-  '--print-token': 'also print the session token, for use with the bao or vault CLI',
+  '--token': { help: 'use a Vault token, which is asked for or read from standard input', conflicts: ['mount'] },
+  '--mount <path>': 'the auth method (default: plenum-HUB, or oidc)',
+  '--print-token': "also print the session's token, for bao or vault",
 } as const
 export type LoginFlags = Flags<typeof LOGIN_OPTIONS>

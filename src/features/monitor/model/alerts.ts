@@ -1,7 +1,4 @@
-/**
- * The alert definitions. Each alert compares one gauge with a threshold, so Prometheus and `--once` can evaluate the
- * same table. Pure.
- */
+/** The alerts. Each compares one gauge with a limit, so Prometheus and `--once` judge by the same table. Pure. */
 import type { Labels } from '../../../base/text/exposition.ts'
 import type { MetricName, Sample } from './metrics.ts'
 
@@ -9,7 +6,7 @@ export interface Alert {
   readonly name: string
   readonly severity: 'critical' | 'warning'
   readonly when: readonly [metric: MetricName, is: '<' | '>', limit: number, only?: Labels]
-  /** How long the condition must hold before Prometheus fires the alert. */
+  /** How long Prometheus waits before it fires. */
   readonly minutes: number
   readonly summary: string
 }
@@ -31,18 +28,18 @@ export const ALERTS: readonly Alert[] = [
     'PlenumVaultDown',
     ['plenum_vault_serving', '<', 1],
     1,
-    'Vault is unavailable, and Airflow may be using outdated values',
+    'Vault does not serve, and Airflow may use old values',
   ),
   critical('PlenumSealed', ['plenum_node_sealed', '>', 0], 2, 'a node is sealed'),
-  critical('PlenumLookupsFailing', ['plenum_recent_lookup_failures', '>', 0], 0, "Airflow's lookups are failing"),
+  critical('PlenumLookupsFailing', ['plenum_recent_lookup_failures', '>', 0], 0, "Airflow's look-ups fail"),
   critical(
     'PlenumVerifyFailing',
     ['plenum_verify_failures', '>', 0],
     6,
-    'a role has more or less access than it should',
+    'a role does not get what it should, or gets more',
   ),
-  critical('PlenumCredentialEnded', ['plenum_credential_left_seconds', '<', 1], 0, 'a secret ID no longer works'),
-  critical('PlenumBackupProofFailed', ['plenum_backup_proof_failed', '>', 0], 0, 'a backup failed its restore test'),
+  critical('PlenumCredentialEnded', ['plenum_credential_left_seconds', '<', 1], 0, 'a secret-id no longer works'),
+  critical('PlenumBackupProofFailed', ['plenum_backup_proof_failed', '>', 0], 0, 'the proof of a backup failed'),
   critical(
     'PlenumRotationStopped',
     ['plenum_rotation_stopped', '>', 0, { phase: 'replace' }],
@@ -56,14 +53,14 @@ export const ALERTS: readonly Alert[] = [
     0,
     'revoked access may work again after a restore',
   ),
-  warning('PlenumCheckFailed', ['plenum_check_ok', '<', 1], 10, 'a check could not run'),
-  warning('PlenumClusterDegraded', ['plenum_cluster_problems', '>', 0], 6, 'a node is unavailable or lagging'),
-  warning('PlenumLoginsFailing', ['plenum_recent_login_failures', '>', 0], 0, 'Vault is rejecting logins'),
+  warning('PlenumCheckFailed', ['plenum_check_ok', '<', 1], 10, 'a check cannot be made'),
+  warning('PlenumClusterDegraded', ['plenum_cluster_problems', '>', 0], 6, 'a node is away or behind'),
+  warning('PlenumLoginsFailing', ['plenum_recent_login_failures', '>', 0], 0, 'Vault refuses logins'),
   warning(
     'PlenumDatabaseFallback',
     ['plenum_recent_fallbacks', '>', 0, { kind: 'connection' }],
     0,
-    'Airflow may have read a connection from its database instead of Vault',
+    'Airflow may have taken a connection from its database',
   ),
   warning('PlenumDrift', ['plenum_drift', '>', 0], 30, 'Vault differs from plenum.yaml'),
   warning(
@@ -76,13 +73,13 @@ export const ALERTS: readonly Alert[] = [
     'PlenumCredentialEnding',
     ['plenum_credential_left_seconds', '<', 12 * DAY],
     0,
-    'a secret ID expires in less than 12 days',
+    'a secret-id has less than 12 days left',
   ),
   warning(
     'PlenumCertificateEnding',
     ['plenum_certificate_left_seconds', '<', 14 * DAY],
     0,
-    'a certificate expires in less than 14 days',
+    'a certificate has less than 14 days left',
   ),
   warning(
     'PlenumRotationOverdue',
@@ -101,17 +98,17 @@ export const ALERTS: readonly Alert[] = [
     'PlenumLoginUntested',
     ['plenum_login_untested', '>', 0],
     30,
-    'a rotated entry has not been tested since it was changed or restored',
+    'a rotated entry was changed or restored, and not tested since',
   ),
-  warning('PlenumBackupOld', ['plenum_backup_age_seconds', '>', 2 * DAY], 0, 'no backup was taken in the last 2 days'),
+  warning('PlenumBackupOld', ['plenum_backup_age_seconds', '>', 2 * DAY], 0, 'there is no backup of the last 2 days'),
   warning(
     'PlenumBackupUnproven',
     ['plenum_proven_backup_age_seconds', '>', 8 * DAY],
     0,
-    'no backup from the last 8 days has passed a restore test',
+    'there is no proven backup of the last 8 days',
   ),
   warning('PlenumAccessReviewDue', ['plenum_access_review_left_seconds', '<', 0], 0, 'an access review is due'),
-  warning('PlenumSyncFailing', ['plenum_sync_problems', '>', 0], 5, 'sync is lagging or needs manual action'),
+  warning('PlenumSyncFailing', ['plenum_sync_problems', '>', 0], 5, 'sync lags, or waits for somebody'),
 ]
 
 export interface Firing extends Pick<Alert, 'name' | 'severity' | 'summary'>, Pick<Sample, 'labels' | 'notes'> {}
@@ -127,7 +124,7 @@ export function firingOf(samples: readonly Sample[]): Firing[] {
 
 function notesOf({ metric, value, notes }: Sample): readonly string[] {
   if (!metric.endsWith('_seconds') || notes.length > 0) return notes
-  if (!Number.isFinite(value)) return ['none has ever been recorded']
-  const word = metric.includes('_age_') ? 'old' : value < 0 ? 'overdue' : 'left'
+  if (!Number.isFinite(value)) return ['there never was one']
+  const word = metric.includes('_age_') ? 'old' : value < 0 ? 'over' : 'left'
   return [`${Math.abs(value / DAY).toFixed(1)} days ${word}`]
 }

@@ -10,10 +10,7 @@ import {
 import type { Dialect } from './dialect.ts'
 import { BlockedError, type Credential, ProviderError, RejectedError } from './rotator.ts'
 
-/**
- * The maximum number of retries for a fresh pooled connection. Higher than the number of idle server connections in a
- * typical pool.
- */
+/** More than the idle server connections of any usual pool. */
 const MAX_POOLED = 200
 
 export class DatabaseServer {
@@ -31,7 +28,7 @@ export class DatabaseServer {
     return { ...this.#own, user: login, password: value.reveal() }
   }
 
-  /** Logs in with the credential. Returns the stored password's salt if the login used SCRAM. */
+  /** Returns the salt of the stored password, if the login used SCRAM. */
   logIn(credential: Credential): Promise<ScramSalt | undefined> {
     return run(this.as(credential), async ({ scramSalt }) => scramSalt)
   }
@@ -58,10 +55,7 @@ export class DatabaseServer {
     }
   }
 
-  /**
-   * Returns the setting that would lock `user` out after failed logins, if any. Without an admin, the query runs with
-   * `working`, which must be a valid credential of that user.
-   */
+  /** The setting that would count a failed login of `user` towards a lock. Without an admin, `working` is that user's. */
   async lockout(user: string, working: Credential): Promise<string | undefined> {
     const { admin, dialect } = this
     if (dialect.lockout === undefined) return undefined
@@ -72,10 +66,7 @@ export class DatabaseServer {
     return run(this.admin ?? this.as(old), (session) => this.dialect.sessions(session, old.login))
   }
 
-  /**
-   * Runs `work` in a session that can see the user's privileges. PostgreSQL stores them per database, and the admin may
-   * be unable to connect to the user's database. MySQL stores them globally.
-   */
+  /** PostgreSQL keeps privileges in each database, which the admin may not be allowed to enter. MySQL has them in one place. */
   async inOwnDatabase<T>(old: Credential, work: (session: Session) => Promise<T>): Promise<T> {
     const { admin } = this
     if (admin?.kind === 'mysql') return run(admin, work)
@@ -98,11 +89,8 @@ export async function run<T>(dsn: ServerDsn, work: (session: Session) => Promise
     if (cause.failure === 'expired')
       throw new BlockedError(cause.message, 'set a new password in the database, store it with `plenum set`', { cause })
     const isDenied = cause.failure === 'permission'
-    throw new ProviderError(
-      isDenied ? 'the database user or its admin is missing a required privilege' : cause.message,
-      {
-        cause,
-      },
-    )
+    throw new ProviderError(isDenied ? 'the user or its admin lacks a privilege in the database' : cause.message, {
+      cause,
+    })
   }
 }

@@ -1,8 +1,7 @@
 /**
- * Uses audit records to find the clients that still have the old value. Pure.
+ * Finds in audit records who still has the old value. Pure.
  *
- * A client is identified by its role and address, because each task logs in separately and batch tokens have no
- * accessor.
+ * A reader is a role at an address: each task logs in anew, and a batch token has no accessor.
  */
 import type { AuditRecord } from '../../../core/audit-log/index.ts'
 import type { Written } from './record.ts'
@@ -13,15 +12,13 @@ export class Readers {
   readonly #hasNew = new Map<string, boolean>()
   #sawWrite = false
 
-  /**
-   * Only callers with one of `policies` are tracked, because a person who viewed the value once will not read it again.
-   */
+  /** Only callers with one of `policies` count: a person who looked at the value will not come again. */
   constructor(mount: string, written: readonly Written[], policies: readonly string[]) {
     this.#written = new Map(written.map((one) => [`${mount}/data/${one.path}`, one]))
     this.#policies = policies
   }
 
-  /** Processes one audit record. Records can arrive in any order. */
+  /** The order of the records does not matter. */
   see({ path, operation, outcome, who, version, time, isProbe }: AuditRecord): void {
     const written = this.#written.get(path)
     if (written === undefined || outcome !== 'ok' || isProbe) return
@@ -33,10 +30,7 @@ export class Readers {
     }
   }
 
-  /**
-   * Returns the clients that have not read the new value. Returns undefined if the records do not include the
-   * rotation's own write, which means that they are outdated or from another Vault.
-   */
+  /** Undefined if the records lack the rotation's own write, so that they are stale or those of another Vault. */
   behind(): string[] | undefined {
     return this.#sawWrite ? [...this.#hasNew].flatMap(([reader, hasNew]) => (hasNew ? [] : reader)) : undefined
   }

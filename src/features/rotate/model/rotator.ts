@@ -1,11 +1,8 @@
-/**
- * The interface between a rotation and the provider that validates the value. Every method may be called again after an
- * interruption.
- */
+/** What a rotation asks of whoever checks the value. Every method may be called again after an interruption. */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 
 export interface Credential {
-  /** The database user name. Empty for other providers. */
+  /** Empty unless the provider is a database. */
   readonly login: string
   readonly value: Sensitive<string>
 }
@@ -15,7 +12,7 @@ export interface Change {
   readonly next: Credential
 }
 
-/** A password policy. Each field is a minimum number of characters. */
+/** The minimum of each. */
 export interface PasswordPolicy {
   readonly length: number
   readonly eachCase: number
@@ -27,36 +24,36 @@ export interface Intent {
   readonly old: Credential
   /** The user who gets the new password. */
   readonly login: string
-  /** The time until which the new value must remain valid, in Unix ms. */
+  /** Until when the new value has to work, in Unix ms. */
   readonly neededUntil: number
 }
 
 export interface Preflight {
-  /** Notes to show the user after the rotation. */
+  /** What the user should know once it is done. */
   readonly notes: readonly string[]
   readonly policy: PasswordPolicy | undefined
 }
 
-/** When a password expires, in Unix ms, and the database setting that causes the expiry. */
+/** When a password expires, in Unix ms, and the setting that says so. */
 export interface Expiry {
   readonly at: number
   readonly setting: string
 }
 
 export interface Verification {
-  /** When the value was written to Vault, in Unix ms. */
+  /** When Vault got the value, in Unix ms. */
   readonly storedAt: number
-  /** Also checks that the provider rejects a wrong value, unless that could lock the account. */
+  /** Also makes sure that the provider rejects a wrong value, unless that could lock the account. */
   readonly isThorough: boolean
 }
 
 /** A rotator has only the methods that its provider needs. They throw `ProviderError`. */
 export interface Rotator {
-  /** Rejects a rotation that could not succeed, without changing anything. */
+  /** Changes nothing, and refuses a rotation that could not succeed. */
   readonly check?: (intent: Intent) => Promise<Preflight>
   readonly set?: (change: Change) => Promise<void>
   readonly test?: (credential: Credential) => Promise<void>
-  /** Like `test`, but also returns when the value expires. */
+  /** Like `test`, and returns when the value expires. */
   readonly verify?: (credential: Credential, how: Verification) => Promise<Expiry | undefined>
   readonly sessions?: (old: Credential) => Promise<number>
   readonly retire?: (change: Change) => Promise<void>
@@ -64,15 +61,15 @@ export interface Rotator {
   readonly confirmRetired?: (change: Change) => Promise<readonly string[]>
 }
 
-/** A failure at the provider. The message never includes the provider's response, which could contain a value. */
+/** Its message holds nothing that the provider said, which may quote a value. */
 export class ProviderError extends Error {
   override readonly name = 'ProviderError'
 }
 
-/** The provider responded and rejected the credential. */
+/** The provider answered, and does not accept the credential. */
 export class RejectedError extends ProviderError {}
 
-/** The account is locked or its password has expired, so storing a different value in Vault would not help. */
+/** The account is locked or its password has expired, so another value in Vault would not help. */
 export class BlockedError extends RejectedError {
   readonly fix: string
 
@@ -82,5 +79,5 @@ export class BlockedError extends RejectedError {
   }
 }
 
-/** The provider did not accept the new value, and a test confirmed that the old value still works. */
+/** The provider did not take the new value, and the old one was tested and still works. */
 export class UnchangedError extends ProviderError {}

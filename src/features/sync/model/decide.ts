@@ -1,12 +1,12 @@
 /**
- * Decides what sync does with one entry (a connection or a variable), given its row in Airflow's database, its state in
- * Vault, and sync's record of when the two were last in sync. Pure.
+ * Decides what sync does about one object (a connection or a variable), given its row in Airflow's database, the object
+ * in Vault, and sync's record of both from when they were last in step. Pure.
  *
- * The record is the common ancestor in a three-way comparison: Airflow or Vault has changed if it differs from the
- * record. If both changed to different values, there is a conflict, which only the `--on-conflict` rule can resolve.
+ * The record is the common ancestor of a three-way comparison. A side that differs from it has changed. When both have
+ * changed, to different values, that is a conflict, and only the declared rule (`--on-conflict`) decides.
  *
- * Invariant: a version in Vault is overwritten or deleted only if sync (or an import) is known to have written it, or
- * if the rule is `airflow-wins`. Otherwise, the version is read first (`look`) or left alone.
+ * Invariant: a version in Vault is overwritten or deleted only when it is known that sync (or an import) wrote it, or
+ * when the rule is `airflow-wins`. Where that is not known, the version is read first (`look`), or left alone.
  */
 import { HUB, isMarked, isMarkedFor, SOURCE, writtenVersion } from '../../../hub/index.ts'
 import { type Digest, GONE } from './record.ts'
@@ -15,18 +15,18 @@ import type { VaultObject } from './vault-object.ts'
 export const CONFLICT_RULES = ['report', 'airflow-wins', 'vault-wins'] as const
 export type ConflictRule = (typeof CONFLICT_RULES)[number]
 
-/** The state of an entry's row in Airflow's database. */
+/** What Airflow's database says of an object. */
 export type RowState =
   | {
       readonly kind: 'present'
       readonly digest: Digest
-      /** The row's description and team, which are stored in Vault's custom_metadata. */
+      /** Description and team: custom_metadata. */
       readonly metadata: Readonly<Record<string, string>>
     }
   | { readonly kind: 'absent' }
   /**
-   * The row exists but sync ignores it, because `--finish` emptied it, it is unreadable, it was not selected, or its ID
-   * collides with another row's.
+   * There is a row, but sync ignores it: `--finish` emptied it, it cannot be read, it was not selected, or its id
+   * collides with that of another row.
    */
   | { readonly kind: 'unusable' }
 
@@ -37,55 +37,52 @@ export interface Situation {
   readonly isDeclaredElsewhere: boolean
   readonly hub: string
   readonly rule: ConflictRule
-  /** Digests of the Vault versions read so far for this decision. The digest of an unreadable version is undefined. */
+  /** Digests of the versions in Vault that were read for this decision; undefined for one that cannot be read. */
   readonly looked: ReadonlyMap<number, Digest | undefined>
 }
 
-/** The reason why an entry is left unchanged even though Airflow and Vault differ. */
+/** Why an object is left as it is though the two sides differ. */
 export type LeftWhy =
-  /** The entry changed only in Vault, or was deliberately kept in Vault after its row was deleted. */
+  /** It changed in Vault alone, or is kept there on purpose though its row is gone. */
   | 'vault-ahead'
-  /** The entry was deleted only in Vault. */
+  /** Deleted in Vault alone. */
   | 'deleted-in-vault'
-  /** The entry was deleted in Airflow, but is kept because it existed in Vault before sync. */
+  /** Deleted in Airflow; Vault had it before sync, and keeps it. */
   | 'kept'
-  /** plenum.yaml declares a different source for the entry's value. */
+  /** plenum.yaml says where its value comes from. */
   | 'declared'
-  /** The entry belongs to another hub. */
+  /** It belongs to another hub. */
   | 'other-hub'
 
 export type ConflictWhat =
-  /** The value changed in both Airflow and Vault. */
+  /** Both sides have a new value. */
   | 'both-changed'
-  /** Airflow and Vault already had different values before the first sync. */
+  /** It was on both sides before sync began, with different values. */
   | 'never-in-step'
   /** Changed in Airflow, deleted in Vault. */
   | 'deleted-in-vault'
   /** Changed in Vault, deleted in Airflow. */
   | 'deleted-in-airflow'
-  /** The row contains a secret that was revoked or replaced in Vault. */
+  /** The row has a secret that was revoked, or replaced in Vault. */
   | 'goes-back'
 
 export type Decision =
-  /** The caller must read this version, add its digest to `looked`, and call `decide` again. */
+  /** The value of this version has to be read first, into `looked`. Then `decide` is called again. */
   | { readonly kind: 'look'; readonly version: number }
   | { readonly kind: 'nothing' }
   | { readonly kind: 'create' }
   | { readonly kind: 'write'; readonly over: number; readonly conflict: ConflictWhat | undefined }
   | { readonly kind: 'delete'; readonly version: number; readonly conflict: ConflictWhat | undefined }
-  /** Only sync's record is updated, because Airflow and Vault already match or `vault-wins` leaves both unchanged. */
+  /** Only the record is written: both sides are in step already, or `vault-wins` leaves them as they are. */
   | {
       readonly kind: 'record'
       readonly digest: Digest
       readonly version: number
       readonly conflict: ConflictWhat | undefined
     }
-  /**
-   * The user chose to keep the entry although its row was deleted (`bulk-deletion.ts`). It counts as `vault-ahead` from
-   * then on.
-   */
+  /** The object stays although its row is gone, because the user said so (`bulk-deletion.ts`). From then on Vault is ahead. */
   | { readonly kind: 'keep'; readonly version: number }
-  /** Only the description or team differs, so only the metadata is updated. */
+  /** Only description or team differ, and are written. */
   | { readonly kind: 'describe' }
   | { readonly kind: 'leave'; readonly why: LeftWhy }
   | { readonly kind: 'conflict'; readonly what: ConflictWhat }
@@ -107,7 +104,7 @@ export function decide(situation: Situation): Decision {
   return row.kind === 'present' ? withRow(row, object, situation) : withoutRow(object, situation)
 }
 
-/** The common ancestor: the entry's state when Airflow and Vault were last in sync. */
+/** What both sides were when they were last in step. */
 type Base =
   | { readonly kind: 'known'; readonly digest: Digest; readonly version: number; readonly isSettled: boolean }
   | { readonly kind: 'none' }
@@ -122,8 +119,7 @@ function withRow(row: PresentRow, object: Present, situation: Situation): Decisi
   const inStep = { kind: 'record', digest: row.digest, version: object.version, conflict: undefined } as const
   if (!isVaultChanged) {
     if (base.digest === GONE) {
-      // The entry was kept in Vault after its row was deleted. The row has now reappeared, probably with the same
-      // value.
+      // The object was kept without its row, and the row is back, most likely as it was.
       const kept = lookedAt(object.version, situation)
       if (kept.kind === 'look') return kept
       if (kept.digest === row.digest) return inStep
@@ -148,7 +144,7 @@ function overDeleted(
   base: Exclude<Base, { kind: 'look' }>,
   { rule }: Situation,
 ): Decision {
-  // True if sync deleted the entry because its row was deleted, and the row has now reappeared.
+  // Sync deleted it because the row had gone, and the row is back.
   const isOurDeletion = base.kind === 'known' && base.digest === GONE && base.version === object.version
   if (isOurDeletion) return { kind: 'write', over: object.version, conflict: undefined }
   if (base.kind === 'known' && base.digest === row.digest) return { kind: 'leave', why: 'deleted-in-vault' }
@@ -160,7 +156,7 @@ function overDeleted(
 
 function withoutRow(object: Present, situation: Situation): Decision {
   const { record, version, isDeleted, custom } = object
-  // The entry was never synced, so a missing row does not mean that it was deleted in Airflow.
+  // Sync never followed it: Airflow's database simply does not have this connection.
   if (record.synced === undefined && record.claims.length === 0) return NOTHING
   const gone = { kind: 'record', digest: GONE, version, conflict: undefined } as const
   const isSettled = record.synced?.digest === GONE && record.synced.version === version
@@ -168,7 +164,7 @@ function withoutRow(object: Present, situation: Situation): Decision {
   if (custom[SOURCE] !== 'sync') return { kind: 'leave', why: 'kept' }
   const base = baseOf(object, situation)
   if (base.kind === 'look') return base
-  // The row's deletion is already recorded but the entry exists in Vault, so a user restored it or chose to keep it.
+  // It is on record that the row is gone, and Vault has the object all the same: somebody brought it back, or keeps it.
   if (base.kind === 'known' && base.digest === GONE) return { kind: 'leave', why: 'vault-ahead' }
   if (base.kind === 'known' && base.version === version) return { kind: 'delete', version, conflict: undefined }
   return byRule('deleted-in-airflow', situation.rule, {
@@ -181,7 +177,7 @@ function baseOf(object: Present, situation: Situation): Base {
   const { record, version, isDeleted, custom } = object
   const { synced, claims } = record
   const mine = claims.filter((claim) => claim.version === version)
-  // For a deleted version, it does not matter whether sync finished recording the deletion.
+  // Whether the deletion was settled makes no difference for a deleted version.
   if (isDeleted && mine.some(({ digest }) => digest === GONE)) {
     return { kind: 'known', digest: GONE, version, isSettled: false }
   }
@@ -198,7 +194,7 @@ function baseOf(object: Present, situation: Situation): Base {
   return importedBase(custom, situation)
 }
 
-/** Uses the version last written by an import (or an apply) as the common ancestor of Airflow and Vault. */
+/** The version that an import (or an apply) wrote last counts as what both sides had at that time. */
 function importedBase(custom: Present['custom'], situation: Situation): Base {
   const written = custom[HUB] === situation.hub ? writtenVersion(custom) : undefined
   if (written === undefined) return { kind: 'none' }
@@ -216,19 +212,16 @@ function lookedAt(version: number, { looked }: Situation): Looked {
   return looked.has(version) ? { kind: 'digest', digest: looked.get(version) } : { kind: 'look', version }
 }
 
-/**
- * Returns whether the description and team in Vault match the row. Always true for an entry without Plenum's marks,
- * because sync does not write those keys to such an entry.
- */
+/** Whether Vault has the row's description and team. Also true without marks of Plenum: such an object gets neither. */
 function describes({ metadata }: PresentRow, { custom }: Present): boolean {
   if (!isMarked(custom)) return true
   return DESCRIBING.every((key) => custom[key] === metadata[key])
 }
 
-/** The custom_metadata keys that are copied from the row. */
+/** Keys of custom_metadata that come from the row. */
 export const DESCRIBING = ['description', 'team'] as const
 
-/** Applies the conflict rule to a write that would reinstate a revoked or replaced secret. */
+/** For a write that would take a secret back. */
 export function asConflict(over: number, digest: Digest, rule: ConflictRule): Exclude<Decision, { kind: 'look' }> {
   if (rule === 'report') return { kind: 'conflict', what: 'goes-back' }
   const conflict = 'goes-back'

@@ -1,4 +1,4 @@
-/** Routes for `role`, `role/:name` and the role's individual settings. */
+/** `role` and `role/:name` with its single settings. */
 import { isGiven, stringField } from '../../logical/fields.ts'
 import {
   type Field,
@@ -29,11 +29,11 @@ export interface RoleRoutesOptions {
 const KEY_BYTES = 32
 const MAX_NAME = 4096
 
-export const ROLE_NAME: Field = { type: 'string', in: 'path', about: 'The role name (case-insensitive).' }
+export const ROLE_NAME: Field = { type: 'string', in: 'path', about: 'The name of the role; its case does not matter.' }
 
 const ROLE_PATH = new RegExp(`^role/(${NAME})$`)
 
-/** Checks whether the role at `path` exists. Returns `undefined` if `path` is not a role path. */
+/** For the existence check: `undefined` for a path that is not a role's. */
 export function roleExists(roles: RoleStore, path: string): boolean | undefined {
   const name = ROLE_PATH.exec(path)?.[1]
   return name === undefined ? undefined : roles.get(name.toLowerCase()) !== undefined
@@ -50,11 +50,11 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     const creating = request.operation === 'create'
     let warnings: readonly string[] = []
     await roles.change(name, (current) => {
-      // The ACL check allowed either a create or an update. A concurrent request must not turn one into the other.
+      // The policy has allowed one of the two; what another request did meanwhile must not turn it into the other.
       if (!creating && current === undefined) {
         throw new LogicalError('unsupported-path', `role name ${JSON.stringify(name)} doesn't exist`, 'bare')
       }
-      if (creating && current !== undefined) throw invalidRequest('another request just created this role: try again')
+      if (creating && current !== undefined) throw invalidRequest('the role was created meanwhile: try again')
       const base = current ?? newRole(name, random(KEY_BYTES), newUuid(random))
       const changed = changeRole(request.data, base, { creating, lease: leaseTtl() })
       warnings = changed.warnings
@@ -63,7 +63,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     return { kind: 'none', warnings }
   }
 
-  /** Updates an existing role. An unknown role is reported as an unsupported path. */
+  /** Changes a role that must exist; who names another one has the path wrong. */
   async function change(name: string, data: JsonObject): Promise<LogicalResponse> {
     let warnings: readonly string[] = []
     await roles.change(name, (current) => {
@@ -85,7 +85,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
   function settingRoute([path, setting]: readonly [string, Setting]): Route {
     return {
       pattern: new RegExp(`role/(?<role_name>${NAME})/${path}`),
-      about: `Reads or sets the role's ${setting.missing} setting. Delete resets it to the default.`,
+      about: `One setting of a role: ${setting.missing}. A deletion gives it back its default.`,
       fields: { role_name: ROLE_NAME, ...roleFields(setting.fields) },
       operations: {
         read: read(setting.show, setting.warnings),
@@ -106,13 +106,13 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
   return [
     {
       pattern: /role\/?/,
-      about: 'Lists all role names.',
+      about: 'The names of all roles.',
       fields: {},
       operations: { list: () => ({ kind: 'list', keys: roles.all().map(({ name }) => name) }) },
     },
     {
       pattern: new RegExp(`role/(?<role_name>${NAME})`),
-      about: 'Manages a role: its login requirements and token settings.',
+      about: 'A role: what its logins must bring, and what tokens they get.',
       fields: { role_name: ROLE_NAME, ...ROLE_FIELDS },
       operations: {
         read: read(showRole),
@@ -126,7 +126,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     },
     {
       pattern: new RegExp(`role/(?<role_name>${NAME})/role-id`),
-      about: "Reads or sets a role's role ID.",
+      about: 'The role-id of a role.',
       fields: { role_name: ROLE_NAME, ...roleFields(['role_id']) },
       operations: {
         read: read(({ roleId }) => ({ role_id: roleId })),
@@ -146,14 +146,14 @@ function roleFields(names: readonly string[]): Fields {
   return Object.fromEntries(Object.entries(ROLE_FIELDS).filter(([name]) => names.includes(name)))
 }
 
-/** A role setting that has its own API path. */
+/** One setting that has a path of its own. */
 interface Setting {
-  /** The request fields that a write accepts. */
+  /** Fields of a write that count. */
   readonly fields: readonly string[]
-  /** The field name to report when a write includes none of `fields`. */
+  /** What the refusal of a write without them names. */
   readonly missing: string
   readonly show: (role: Role) => JsonObject
-  /** The default values that a delete restores. */
+  /** What a delete writes. */
   readonly reset: JsonObject
   readonly warnings?: readonly string[]
 }
@@ -162,7 +162,7 @@ function shown(role: Role, field: string): JsonObject {
   return { [field]: showRole(role)[field] ?? null }
 }
 
-/** Builds a setting backed by a single field. Its path is the field name with hyphens. */
+/** A setting whose path is its field's name with hyphens. */
 function plain(field: string, reset: number | boolean | []): Setting {
   return { fields: [field], missing: field, show: (role) => shown(role, field), reset: { [field]: reset } }
 }
@@ -174,7 +174,7 @@ const SETTINGS: Readonly<Record<string, Setting>> = {
   'token-num-uses': plain('token_num_uses', 0),
   'token-ttl': plain('token_ttl', 0),
   'token-max-ttl': plain('token_max_ttl', 0),
-  // `changeRole` rejects changes to this setting once the role exists.
+  // Refused by `changeRole` once the role exists.
   'local-secret-ids': plain('local_secret_ids', false),
   policies: {
     fields: ['token_policies', 'policies'],

@@ -1,9 +1,8 @@
 /**
- * Stores the secret IDs of one mount, indexed by value and by accessor.
+ * The stored secret-ids of one mount, found by themselves or by their accessor.
  *
- * Invariant: a secret ID and its accessor index entry change in one commit. Use counts are updated serially and stored
- * before the login continues, so two logins cannot consume the same use (S37). An expired secret ID is treated as
- * absent even before it is tidied.
+ * Invariant: secret-id and accessor index change in one commit. Uses are counted one after the other and stored before
+ * the login goes on, so no two logins spend the same use (S37). An expired one is as good as absent, tidied or not.
  */
 import { LRUCache } from 'lru-cache'
 import { internalError } from '../../logical/index.ts'
@@ -14,12 +13,12 @@ import { keyedName } from './keyed-name.ts'
 import type { Role } from './role.ts'
 import { decodeSecretId, encodeSecretId, isExpired, type SecretId } from './secret-id.ts'
 
-/** Maximum number of decoded secret IDs to cache. */
+/** Secret-ids kept decoded. */
 const CACHED = 10_000
-/** Number of secret IDs to delete concurrently in a bulk removal. */
+/** Secret-ids of a large removal under way at once. */
 const PARALLEL = 200
 
-/** A secret ID and its storage key. */
+/** A secret-id and the key it is stored at. */
 export interface FoundSecretId {
   readonly key: string
   readonly secretId: SecretId
@@ -28,7 +27,7 @@ export interface FoundSecretId {
 export interface SecretIdStoreOptions {
   readonly storage: Storage
   readonly now: () => number
-  /** Returns the mount's salt, which is created with the first role. */
+  /** The mount's; there is one as soon as there is a role. */
   readonly salt: () => Salt | undefined
 }
 
@@ -45,13 +44,13 @@ export class SecretIdStore {
     return this.#live(secretIdKey(role.folder, keyedName(role.key, text)))
   }
 
-  /** Returns true if the secret ID is still stored but has expired. */
+  /** Whether it is still stored and no longer serves. */
   hasExpired(role: Role, text: string): boolean {
     const secretId = this.#read(secretIdKey(role.folder, keyedName(role.key, text)))
     return secretId !== undefined && isExpired(secretId, this.#options.now())
   }
 
-  /** Finds a secret ID by accessor across all roles of the mount. Use `isOf` to check which role owns it. */
+  /** Of any role of the mount; whether it is `role`'s is said by `isOf`. */
   byAccessor(accessor: string): FoundSecretId | undefined {
     const index = this.#accessorKey(accessor)
     const rest = index === undefined ? undefined : this.#options.storage.get(index)
@@ -62,7 +61,7 @@ export class SecretIdStore {
     return key.startsWith(folderPrefix(role.folder))
   }
 
-  /** Stores a new secret ID. @throws {LogicalError} 500 if the role already has this secret ID */
+  /** @throws {LogicalError} 500 when the role has it already */
   register(role: Role, text: string, secretId: SecretId): Promise<void> {
     const name = keyedName(role.key, text)
     const key = secretIdKey(role.folder, name)
@@ -78,10 +77,7 @@ export class SecretIdStore {
     })
   }
 
-  /**
-   * Consumes one use, and deletes the secret ID after its last use. Returns `undefined` if the secret ID no longer
-   * exists or has no uses left.
-   */
+  /** Spends one use; the last one removes the secret-id. `undefined` when it is gone or none was left. */
   useOnce(key: string): Promise<SecretId | undefined> {
     return this.#turns.run(key, async () => {
       const secretId = this.#live(key)?.secretId
@@ -99,7 +95,7 @@ export class SecretIdStore {
     return this.#removeIf(key, () => true)
   }
 
-  /** Reads all of the role's secret IDs and returns their accessors, sorted. */
+  /** Sorted. Reads all secret-ids of the role. */
   async accessors({ folder }: Role): Promise<string[]> {
     const found: string[] = []
     for await (const name of namesInSlices(this.#options.storage, folderPrefix(folder))) {
@@ -109,12 +105,12 @@ export class SecretIdStore {
     return sortInSlices(found)
   }
 
-  /** Deletes all secret IDs of a deleted role. */
+  /** All of a role that is gone. */
   removeFolder(folder: string): Promise<void> {
     return this.#removeFrom(folder, () => true)
   }
 
-  /** Deletes secret IDs that have expired or whose role or accessor is missing, then deletes dangling accessors. */
+  /** What has expired, what belongs to no role, what has lost its accessor, and accessors of nothing. */
   async tidy(folders: ReadonlySet<string>): Promise<void> {
     const { storage, now } = this.#options
     for await (const name of namesInSlices(storage, 'secret-id/')) {
@@ -132,20 +128,17 @@ export class SecretIdStore {
     if (gone.length > 0) await storage.commit(gone)
   }
 
-  /**
-   * Deletes the matching secret IDs in a folder. Each is checked while holding its lock, so a secret ID that was
-   * re-registered concurrently is not deleted.
-   */
-  async #removeFrom(folder: string, shouldRemove: (secretId: SecretId) => boolean): Promise<void> {
+  /** Judged again in its turn: one that was registered anew meanwhile stays. */
+  async #removeFrom(folder: string, goes: (secretId: SecretId) => boolean): Promise<void> {
     for (const names of this.#options.storage.pieces(folderPrefix(folder), PARALLEL)) {
-      await Promise.all(names.map((name) => this.#removeIf(secretIdKey(folder, name), shouldRemove)))
+      await Promise.all(names.map((name) => this.#removeIf(secretIdKey(folder, name), goes)))
     }
   }
 
-  #removeIf(key: string, shouldRemove: (secretId: SecretId) => boolean): Promise<void> {
+  #removeIf(key: string, goes: (secretId: SecretId) => boolean): Promise<void> {
     return this.#turns.run(key, async () => {
       const secretId = this.#read(key)
-      if (secretId === undefined || !shouldRemove(secretId)) return
+      if (secretId === undefined || !goes(secretId)) return
       await this.#options.storage.commit([...this.#accessorRemoval(secretId), remove(key)])
       this.#cache.delete(key)
     })

@@ -1,8 +1,8 @@
 /**
- * The `token` auth method: creates, looks up, renews and revokes tokens.
+ * The auth method `token`: making, looking up, renewing and revoking tokens.
  *
- * Tokens are stored by `server/token`, not here. `create.ts` decides which tokens a caller may create, and `role.ts`
- * defines the token roles that allow some callers more.
+ * It holds no token: `server/token` does. Which tokens may be made is `create.ts`; the roles by which some callers may
+ * have more are `role.ts`.
  */
 import {
   type Backend,
@@ -28,23 +28,23 @@ import { tidyHandler } from '../tidy.ts'
 
 export interface TokenBackendOptions {
   readonly tokens: TokenStore
-  /** A dedicated storage view for token roles. */
+  /** A view of its own, for the roles. */
   readonly storage: Storage
-  /** Used to warn about policies that do not exist. */
+  /** To warn of policies that do not exist. */
   readonly policies: { get(name: string): unknown }
-  /** Returns the current time in Unix milliseconds. */
+  /** Unix milliseconds. */
   readonly now: () => number
-  /** Returns the mount's effective lease TTLs, in seconds. */
+  /** Effective values of the mount, in seconds. */
   readonly leaseTtl: () => LeaseTtl
-  /** Returns the entity ID for an alias on this mount, and creates the entity if the alias is new. */
+  /** The id of the entity of a name at this mount, made now if the name is new. */
   readonly entityOf: (alias: string) => string | Promise<string>
 }
 
 const MOUNT_POINT = 'auth/token/'
 
-const TOKEN: Field = { type: 'string', about: 'The token to operate on.' }
-const ACCESSOR: Field = { type: 'string', about: 'The accessor of the token to operate on.' }
-const INCREMENT: Field = { type: 'duration', about: 'The requested new TTL, counted from now.' }
+const TOKEN: Field = { type: 'string', about: 'The token that is meant.' }
+const ACCESSOR: Field = { type: 'string', about: 'The accessor of the token that is meant.' }
+const INCREMENT: Field = { type: 'duration', about: 'How much longer it is to live from now on.' }
 
 const NEEDS_SUDO = /^(?:revoke-orphan|accessors|tidy)(?:\/.*)?$/
 
@@ -68,14 +68,14 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
     how: { orphan: boolean; roleName?: string },
   ): Promise<LogicalResponse> {
     const path = request.mountPoint + request.path
-    const context = {
+    const surroundings = {
       policyExists: (name: string) => policies.get(name) !== undefined,
       roleNamed: (name: string) => roles.get(name),
       leaseTtl: leaseTtl(),
       now: now(),
     }
     const { data, sudo } = request
-    const planned = planCreation({ data, caller: callerOf(request), sudo, path, ...how }, context)
+    const planned = planCreation({ data, caller: callerOf(request), sudo, path, ...how }, surroundings)
     const { entityAlias } = planned
     const entityId = entityAlias === undefined ? planned.token.entityId : await entityOf(entityAlias)
     const { token, entry } = await tokens.create({ ...planned.token, entityId })
@@ -121,26 +121,26 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
 
   return {
     type: 'token',
-    about: 'Creates, looks up, renews and revokes tokens.',
+    about: 'Tokens: making, looking up, renewing and revoking them.',
     isUnauthenticated: () => false,
     needsSudo: (path) => NEEDS_SUDO.test(path),
     exists: (path) => tokenRoleExists(roles, path),
     handle: router([
       {
         pattern: /create/,
-        about: 'Creates a child of the calling token.',
+        about: 'Makes a child of the token that asks.',
         fields: CREATION_FIELDS,
         operations: { update: (request) => create(request, { orphan: false }) },
       },
       {
         pattern: /create-orphan/,
-        about: 'Creates an orphan token (a token with no parent).',
+        about: 'Makes a token without a parent.',
         fields: CREATION_FIELDS,
         operations: { update: (request) => create(request, { orphan: true }) },
       },
       {
         pattern: new RegExp(`create/(?<role_name>${NAME})`),
-        about: 'Creates a token using the settings of a token role.',
+        about: 'Makes a token on the terms of a role.',
         fields: { role_name: ROLE_NAME, ...CREATION_FIELDS },
         operations: {
           update: (request, { role_name: name = '' }) => create(request, { orphan: false, roleName: name }),
@@ -149,19 +149,19 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
       ...tokenRoleRoutes(roles, leaseTtl),
       {
         pattern: /lookup/,
-        about: 'Returns the properties of a token.',
+        about: 'What is known of a token.',
         fields: { token: { ...TOKEN, in: 'both' } },
         operations: { read: lookup, update: lookup },
       },
       {
         pattern: /lookup-self/,
-        about: 'Returns the properties of the calling token.',
+        about: 'What is known of the token that asks.',
         fields: {},
         operations: { read: lookupSelf, update: lookupSelf },
       },
       {
         pattern: /lookup-accessor/,
-        about: 'Returns the properties of a token, given its accessor. The token ID is omitted.',
+        about: 'What is known of the token with this accessor, but for the token itself.',
         fields: { accessor: ACCESSOR },
         operations: {
           update: (request) => ({ kind: 'data', data: lookupData(byAccessor(request), '', now()) }),
@@ -169,7 +169,7 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
       },
       {
         pattern: /renew/,
-        about: 'Renews a token.',
+        about: 'Lets a token live longer.',
         fields: { token: TOKEN, increment: INCREMENT },
         operations: {
           update: (request) => {
@@ -182,49 +182,49 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
       },
       {
         pattern: /renew-self/,
-        about: 'Renews the calling token.',
+        about: 'Lets the token that asks live longer.',
         fields: { increment: INCREMENT },
         operations: { update: (request) => renew(callerOf(request), request, request.clientToken) },
       },
       {
         pattern: /renew-accessor/,
-        about: 'Renews a token, given its accessor.',
+        about: 'Lets the token with this accessor live longer.',
         fields: { accessor: ACCESSOR, increment: INCREMENT },
         operations: { update: (request) => renew(byAccessor(request), request, '') },
       },
       {
         pattern: /revoke/,
-        about: 'Revokes a token and all its children.',
+        about: 'Ends a token and all its children.',
         fields: { token: TOKEN },
         operations: { update: (request) => revoke(tokens.lookup(tokenField(request))) },
       },
       {
         pattern: /revoke-self/,
-        about: 'Revokes the calling token and all its children.',
+        about: 'Ends the token that asks, and all its children.',
         fields: {},
         operations: { update: (request) => revoke(callerOf(request)) },
       },
       {
         pattern: /revoke-accessor/,
-        about: 'Revokes a token and all its children, given its accessor.',
+        about: 'Ends the token with this accessor, and all its children.',
         fields: { accessor: ACCESSOR },
         operations: { update: (request) => revoke(byAccessor(request)) },
       },
       {
         pattern: /revoke-orphan/,
-        about: 'Revokes a token and orphans its children.',
+        about: 'Ends a token alone; its children become orphans.',
         fields: { token: TOKEN },
         operations: { update: revokeOrphan },
       },
       {
         pattern: /accessors\/?/,
-        about: 'Lists the accessors of all tokens.',
+        about: 'The accessors of all tokens.',
         fields: {},
         operations: { list: async () => ({ kind: 'list', keys: await tokens.accessors() }) },
       },
       {
         pattern: /tidy/,
-        about: 'Cleans up records left by expired or revoked tokens.',
+        about: 'Takes away what tokens that are gone have left behind.',
         fields: {},
         operations: { update: tidy },
       },

@@ -1,15 +1,15 @@
 /**
- * Hashes and verifies passwords with scrypt (which is memory-hard) and a per-password salt.
+ * How a password is kept and compared: scrypt, which costs memory as well as time, with a salt of each.
  *
- * Invariant: verification costs the same whether or not the user exists (S1), and hashes are compared in constant time.
- * Each record stores its own cost parameters, so the cost can be raised without breaking existing hashes.
+ * Invariant: comparing costs the same whether there is such a user or not (S1), and no two bytes are compared sooner
+ * than others. A record carries the cost it was made at, so that the cost can be raised without breaking old ones.
  *
- * Vault stores bcrypt hashes. They cannot be imported, because Node has no bcrypt.
+ * Vault keeps bcrypt hashes. Node has no bcrypt; such a hash can therefore not be brought here.
  */
 import { scrypt, timingSafeEqual } from 'node:crypto'
 import { Turns } from '../../../base/concurrency/index.ts'
 
-/** scrypt cost parameters. `n` must be a power of two. Hashing needs 128 * n * r bytes of memory. */
+/** Of scrypt: `n` a power of two; it needs 128 * n * r bytes. */
 export interface PasswordCost {
   readonly n: number
   readonly r: number
@@ -21,15 +21,15 @@ export interface HashedPassword extends PasswordCost {
   readonly hash: Buffer
 }
 
-/** Uses 32 MiB and takes about twice the work of Vault's bcrypt (cost 10). */
+/** 32 MiB, and about two times the work of the bcrypt that Vault uses (cost 10). */
 export const PASSWORD_COST: PasswordCost = { n: 32_768, r: 8, p: 1 }
 
 const SALT_BYTES = 16
 const HASH_BYTES = 32
 
 /**
- * Maximum number of concurrent hashes. Node's four worker threads also write the store and the audit log, so logins may
- * occupy only two of them. The limit is process-wide, like the thread pool.
+ * The worker threads that hash also write the store and the audit log: logins may keep two of Node's four busy, however
+ * many there are. Of the process, as the threads are.
  */
 const LANES = 2
 const turns = new Turns()
@@ -45,7 +45,7 @@ export async function hashPassword(
   return { n, r, p, salt, hash: await derive(password, salt, cost) }
 }
 
-/** Verifies a password. If the user does not exist (`stored` is `undefined`), does the same work and returns false. */
+/** `undefined` for a user that does not exist: then the same work is done, and the answer is no. */
 export async function passwordMatches(
   password: string,
   stored: HashedPassword | undefined,

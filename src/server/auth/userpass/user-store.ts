@@ -1,7 +1,7 @@
 /**
- * Stores the users of one mount.
+ * The stored users of one mount.
  *
- * Invariant: changes to a user are serialized, so a check of the old state is still valid at commit time.
+ * Invariant: changes of one user come one after the other, so what is decided about the old state holds for the new one.
  */
 import { Turns } from '../../../base/concurrency/index.ts'
 import type { Storage } from '../../storage/index.ts'
@@ -15,21 +15,18 @@ export class UserStore {
     this.#storage = storage
   }
 
-  /** `name` must be lowercase. */
+  /** `name` in lower case. */
   get(name: string): User | undefined {
     const bytes = this.#storage.get(userKey(name))
     return bytes === undefined ? undefined : decodeUser(bytes)
   }
 
-  /** Returns all usernames, sorted. */
+  /** Sorted. */
   names(): string[] {
     return this.#storage.list('user/').sort()
   }
 
-  /**
-   * Calls `decide` with the current user (`undefined` if it does not exist) and stores the result.
-   * @throws whatever `decide` throws
-   */
+  /** Stores what `decide` makes of the user of that name, `undefined` if there is none. @throws whatever `decide` throws */
   change(name: string, decide: (current: User | undefined) => User): Promise<void> {
     return this.#turns.run(name, async () => {
       const after = decide(this.get(name))

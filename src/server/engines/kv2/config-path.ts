@@ -1,11 +1,11 @@
-/** The `config` endpoint: mount-wide settings. */
+/** `config`: the settings of the whole mount. */
 import type { Description, LogicalRequest, LogicalResponse } from '../../logical/index.ts'
 import { configAnswer } from './answers.ts'
 import type { Engine, Operations } from './operations.ts'
 import { SETTING_FIELDS, settingsParameter } from './settings.ts'
 
 export const CONFIG: Description = {
-  about: 'Reads or updates the mount-wide settings. Individual keys can add their own.',
+  about: 'Settings of the whole mount, which its keys may tighten.',
   fields: SETTING_FIELDS,
 }
 
@@ -18,7 +18,7 @@ export function configOperations(engine: Engine): Operations {
 
 async function update({ config }: Engine, { data }: LogicalRequest): Promise<LogicalResponse> {
   const changes = settingsParameter(data)
-  // Any negative duration disables automatic deletion, and is stored and returned as -1s.
+  // Any negative duration means "switched off" here, and is shown as one second.
   const after = changes.deleteVersionAfter
   if (Object.keys(changes).length > 0) {
     await config.change(after === undefined || after >= 0 ? changes : { ...changes, deleteVersionAfter: -1 })

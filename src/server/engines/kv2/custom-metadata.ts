@@ -1,4 +1,4 @@
-/** Validates `custom_metadata`, using Vault's error messages. Errors include keys but never values. */
+/** `custom_metadata`: what may be in it, and Vault's own texts for what may not. Names are shown, values never. */
 import type { JsonObject, JsonValue } from '../../../base/json/index.ts'
 import { invalidRequest } from '../../logical/index.ts'
 import { ExactNumber } from '../../../base/json/index.ts'
@@ -9,12 +9,12 @@ const MAX_KEY_BYTES = 128
 const MAX_VALUE_BYTES = 512
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]*$/u
 
-/** Parses a complete replacement for `custom_metadata`. @throws {LogicalError} */
+/** The whole of a new `custom_metadata`. @throws {LogicalError} */
 export function parseCustomMetadata(given: JsonObject): ReadonlyMap<string, string> {
   return check(new Map(Object.entries(given).map(([key, value]) => [key, textOf(key, value)])))
 }
 
-/** Applies a merge patch: null removes a key, and any other value sets it. @throws {LogicalError} */
+/** As merge patch: null takes a key away, all else sets one. @throws {LogicalError} */
 export function patchCustomMetadata(
   present: ReadonlyMap<string, string> | null,
   patch: JsonObject,
@@ -27,7 +27,7 @@ export function patchCustomMetadata(
   return check(merged)
 }
 
-/** Converts a value to a string as Vault does, with `1` and `0` for booleans. */
+/** Vault renders numbers and booleans as text, and has `1` for true. */
 function textOf(key: string, value: JsonValue): string {
   if (typeof value === 'string') return value
   if (typeof value === 'number') return String(value)
@@ -62,7 +62,7 @@ function problemsOf(key: string, value: string): string[] {
   return problems
 }
 
-/** Builds an error in Go's multierror format: a count, then one line per problem. */
+/** As a list of Go's: one line each, under a count. */
 function refused(problems: readonly string[]) {
   const lines = problems.map((problem) => `\t* custom_metadata validation failed: ${problem}\n`)
   return invalidRequest(`${plural(problems.length, 'error')} occurred:\n${lines.join('')}\n`)

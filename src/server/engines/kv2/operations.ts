@@ -1,20 +1,20 @@
-/** Types shared by the operation handlers of all API prefixes. */
+/** What the operations of every API prefix are, and what they work with. */
 import type { Field, LogicalRequest, LogicalResponse, Operation } from '../../logical/index.ts'
 import type { KeyStore } from './key-store.ts'
 import type { MountConfigStore } from './mount-config.ts'
 import type { KeyMetadata, Transition } from './versions.ts'
 
-/** `path` is the key's path after the API prefix, or the folder for a list operation. */
+/** `path` is the key below the API prefix; of a list, the folder. */
 type OperationHandler = (request: LogicalRequest, path: string) => LogicalResponse | Promise<LogicalResponse>
 
-/** The handlers for one prefix. The `update` handler also serves `create`. */
+/** `update` is also `create`. */
 export type Operations = Readonly<Partial<Record<Exclude<Operation, 'create'>, OperationHandler>>>
 
-/** The path parameter of every prefix except `config`. */
+/** What every prefix but `config` has in its path. */
 export const KEY_PATH: Field = {
   type: 'string',
   in: 'path',
-  about: 'The path of the key, or of the folder to list.',
+  about: 'The key, or of a list the folder, with its slashes.',
 }
 
 export type ChangeVersions = (meta: KeyMetadata, now: number) => Transition
@@ -22,10 +22,10 @@ export type ChangeVersions = (meta: KeyMetadata, now: number) => Transition
 export interface Engine {
   readonly keys: KeyStore
   readonly config: MountConfigStore
-  /** Returns the current time in Unix milliseconds. */
+  /** Unix milliseconds. */
   readonly now: () => number
-  /** Runs `work` while holding the key's lock. */
+  /** Runs work on a key while no other such work on it runs. */
   exclusively<T>(path: string, work: () => Promise<T>): Promise<T>
-  /** Applies a change to a key. Does nothing if the key does not exist or the change is a no-op. */
+  /** Changes a key if it is there and the change changes anything. */
   changeExisting(path: string, change: ChangeVersions): Promise<void>
 }

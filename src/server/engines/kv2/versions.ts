@@ -1,31 +1,30 @@
 /**
- * State transitions for the versions of one key. Each takes the metadata and the current time, and returns new
- * metadata.
+ * What happens to the versions of one key. Metadata and a moment in, metadata out.
  *
- * Invariant: all functions are pure. They use no storage or clock, never throw, and never modify a `KeyMetadata` in
- * place. A transition that changes nothing returns the same metadata object.
+ * Invariant: pure. No storage, no clock, nothing thrown, nothing changed in place: a `KeyMetadata` that someone holds
+ * never changes under them. A transition that changes nothing returns the very metadata it was given.
  *
- * Times are Unix milliseconds, and durations are whole seconds.
+ * Times are unix milliseconds, durations whole seconds.
  */
 
 export interface MountConfig {
-  /** 0 defers to the key's setting. */
+  /** 0 leaves it to the key. */
   readonly maxVersions: number
   readonly casRequired: boolean
-  /** 0 defers to the key's setting. A negative value disables automatic deletion for all keys. */
+  /** 0 leaves it to the key; negative switches it off for all keys. */
   readonly deleteVersionAfter: number
 }
 
-/** `actor`, `operation` and `entity_id`, as returned by the API. Missing for data written by older servers. */
+/** `actor`, `operation` and `entity_id`, as the API shows them. Not known for what an older server wrote. */
 export type Attribution = Readonly<Record<string, string>>
 
 export interface VersionMetadata {
   readonly createdBy?: Attribution | undefined
   readonly createdTime: number
-  /** When the version was or will be deleted. `undefined` if it is neither deleted nor scheduled for deletion. */
+  /** Reached: deleted. Ahead: will be. `undefined`: neither. */
   readonly deletionTime: number | undefined
   readonly destroyed: boolean
-  /** The key's revision when this version was written. The stored value has the same revision. */
+  /** The key's revision when the value was written; the stored value carries the same. */
   readonly revision: number
 }
 
@@ -38,9 +37,9 @@ export interface KeySettings {
 }
 
 export interface KeyMetadata extends KeySettings {
-  /** Increases with every change, even across deleting and recreating the key. */
+  /** Grows with every change, also when a key is deleted and made anew. */
   readonly revision: number
-  /** 0 if the key has metadata but no versions yet. */
+  /** 0 when there is metadata and no data yet. */
   readonly currentVersion: number
   /** 0 until old versions start to be pruned. */
   readonly oldestVersion: number
@@ -56,19 +55,16 @@ export type CasResult = 'ok' | 'cas-required' | 'cas-mismatch'
 
 export interface Transition {
   readonly next: KeyMetadata
-  /** Versions whose stored values must be deleted. */
+  /** Versions whose stored values are to go. */
   readonly prune: readonly number[]
 }
 
-/** Number of versions to keep if neither the key nor the mount sets a limit. */
+/** Versions kept when neither the key nor the mount says how many. */
 const DEFAULT_MAX_VERSIONS = 10
 
 export const DEFAULT_CONFIG: MountConfig = { maxVersions: 0, casRequired: false, deleteVersionAfter: 0 }
 
-/**
- * Returns a version's state. A deletion takes effect in the same millisecond, so a read right after a delete cannot see
- * the secret.
- */
+/** A deletion counts from its own millisecond on: whoever deletes and reads at once must not see the secret. */
 export function versionState(meta: KeyMetadata, version: number, now: number): VersionState {
   const found = meta.versions.get(version)
   if (found === undefined) return 'absent'
@@ -76,10 +72,7 @@ export function versionState(meta: KeyMetadata, version: number, now: number): V
   return found.deletionTime !== undefined && found.deletionTime <= now ? 'deleted' : 'live'
 }
 
-/**
- * Performs the check-and-set test. A deleted latest version is still the current version, so `cas` must equal it and 0
- * does not match.
- */
+/** A deleted latest version still counts: then `cas` must name it, and 0 does not match. */
 export function checkCas(meta: KeyMetadata | undefined, config: MountConfig, cas: Cas): CasResult {
   if (cas.kind === 'unset') return config.casRequired || meta?.casRequired === true ? 'cas-required' : 'ok'
   return cas.version === (meta?.currentVersion ?? 0) ? 'ok' : 'cas-mismatch'
@@ -106,14 +99,14 @@ export function addVersion(meta: KeyMetadata | undefined, config: MountConfig, n
   return { next: { ...before, revision, currentVersion, oldestVersion, versions, updatedTime: now }, prune }
 }
 
-/** Soft-deletes versions. Versions that are already deleted, destroyed or unknown are left unchanged. */
+/** Versions that are deleted, destroyed or unknown stay as they are. */
 export function softDelete(meta: KeyMetadata, wanted: readonly number[], now: number): Transition {
   return changeVersions(meta, wanted, now, (version, known) =>
     versionState(meta, version, now) === 'live' ? { ...known, deletionTime: now } : known,
   )
 }
 
-/** Restores deleted versions and restarts their automatic deletion timer. Destroyed versions cannot be restored. */
+/** The time to live starts anew for what comes back; what is destroyed cannot. */
 export function undelete(meta: KeyMetadata, wanted: readonly number[], config: MountConfig, now: number): Transition {
   return changeVersions(meta, wanted, now, (_, known) =>
     known.destroyed ? known : { ...known, deletionTime: deletionTime(now, config, meta) },
@@ -128,13 +121,13 @@ export function destroy(meta: KeyMetadata, wanted: readonly number[], now: numbe
   return { next, prune: prune.map(([version]) => version) }
 }
 
-/** Updates a key's settings. If the key does not exist, creates it with no versions. */
+/** Makes the key, without versions, when there is none. */
 export function changeSettings(meta: KeyMetadata | undefined, changes: Partial<KeySettings>, now: number): Transition {
   const before = meta ?? emptyKey(now)
   return { next: { ...before, ...changes, revision: nextRevision(meta, now), updatedTime: now }, prune: [] }
 }
 
-/** Returns the versions whose values are in storage. */
+/** The versions whose values are in storage. */
 export function storedVersions(meta: KeyMetadata): number[] {
   return [...meta.versions.keys()].filter((version) => isKept(meta, version))
 }
@@ -161,26 +154,18 @@ function changeVersions(
   return { next: changed ? { ...meta, versions, revision: nextRevision(meta, now) } : meta, prune: [] }
 }
 
-/**
- * Returns the number of versions to keep. The larger limit wins, so a key cannot keep fewer versions than its mount.
- */
+/** The larger of the two limits counts, so a key cannot keep fewer than its mount does. */
 function versionsKept(config: MountConfig, key: KeySettings): number {
   const kept = Math.max(config.maxVersions, key.maxVersions)
   return kept === 0 ? DEFAULT_MAX_VERSIONS : kept
 }
 
-/**
- * Returns the oldest version to keep. It advances once the limit is reached, possibly by several versions if the limit
- * was lowered, and never decreases.
- */
+/** Moves when the window is full, also by many at once when the limit has been lowered; never back. */
 function oldestKept(oldest: number, current: number, kept: number): number {
   return current - oldest >= kept ? current - kept + 1 : oldest
 }
 
-/**
- * Returns the automatic deletion time, using the shorter of the mount's and the key's durations. `undefined` if either
- * disables it or neither sets it.
- */
+/** The shorter of the two times to live; none where either is switched off. */
 function deletionTime(from: number, config: MountConfig, key: KeySettings): number | undefined {
   const mount = config.deleteVersionAfter
   const own = key.deleteVersionAfter
@@ -189,9 +174,7 @@ function deletionTime(from: number, config: MountConfig, key: KeySettings): numb
   return from + seconds * 1000
 }
 
-/**
- * Returns the next revision. A new key starts at the current time, so a recreated key does not reuse its old revisions.
- */
+/** Starts at the clock, so that a key made anew does not take the numbers of the one before it. */
 function nextRevision(meta: KeyMetadata | undefined, now: number): number {
   return meta === undefined ? Math.max(1, now) : meta.revision + 1
 }

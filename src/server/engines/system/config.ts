@@ -1,6 +1,6 @@
 /**
- * `sys/config/cors` and `sys/config/auditing/request-headers`: which browser origins may call this server, and which
- * request headers are written to the audit log. Both are empty by default and require sudo.
+ * `sys/config/cors` and `sys/config/auditing/request-headers`: which web pages may ask this server, and which request
+ * headers stand in the audit log. Both are empty at first, and need sudo.
  */
 import {
   invalidRequest,
@@ -11,15 +11,15 @@ import {
 } from '../../logical/index.ts'
 import { boolField, stringListField } from '../../logical/fields.ts'
 
-/** The CORS settings. Without them, no cross-origin requests are allowed. */
+/** Whose pages may ask. `undefined`: nobody's. */
 export interface CorsConfig {
   /** `['*']`, or origins as browsers send them: `https://example.com`. */
   readonly allowedOrigins: readonly string[]
-  /** Headers allowed in addition to `CORS_HEADERS`. */
+  /** Beside `CORS_HEADERS`. */
   readonly allowedHeaders: readonly string[]
 }
 
-/** Maps each lowercase header name to whether its value is hashed in the audit log. */
+/** By header name in lower case: whether its value is hashed. */
 export type AuditedHeaders = Readonly<Record<string, { readonly hmac: boolean }>>
 
 interface Settable<T> {
@@ -32,7 +32,7 @@ export interface ConfigPort {
   readonly auditedHeaders: Settable<AuditedHeaders>
 }
 
-/** Vault's default CORS headers, which browser-based Vault clients send. */
+/** Those of Vault, which its clients in browsers send. */
 export const CORS_HEADERS: readonly string[] = [
   'Content-Type',
   'X-Requested-With',
@@ -45,7 +45,7 @@ export const CORS_HEADERS: readonly string[] = [
   'Authorization',
   'X-Vault-Token',
 ]
-/** Headers that can contain tokens, and so are never written to the audit log. */
+/** They hold tokens. */
 const NEVER_LOGGED = new Set(['authorization', 'cookie', 'proxy-authorization', 'x-vault-token'])
 const HEADER_NAME = /^[!#$%&'*+.^_`|~\w-]+$/
 
@@ -57,13 +57,10 @@ export function configRoutes({ cors, auditedHeaders }: ConfigPort): Route[] {
   return [
     {
       pattern: /config\/cors/,
-      about: 'Configures CORS: which browser origins may call this server.',
+      about: 'Which web pages may ask this server.',
       fields: {
-        allowed_origins: {
-          type: 'list',
-          about: 'The allowed origins, exactly as browsers send them, or a single `*` to allow all.',
-        },
-        allowed_headers: { type: 'list', about: 'Request headers to allow in addition to the standard Vault headers.' },
+        allowed_origins: { type: 'list', about: 'Origins as browsers send them, or `*` alone.' },
+        allowed_headers: { type: 'list', about: 'Headers that pages may send, beside those of this API.' },
       },
       operations: {
         read: () => ({ kind: 'data', data: shownCors(cors.get()) }),
@@ -76,16 +73,16 @@ export function configRoutes({ cors, auditedHeaders }: ConfigPort): Route[] {
     },
     {
       pattern: /config\/auditing\/request-headers\/?/,
-      about: 'Lists the request headers that are written to the audit log.',
+      about: 'Which request headers stand in the audit log.',
       fields: {},
       operations: { read: () => ({ kind: 'data', data: { headers: shownHeaders(auditedHeaders.get()) } }) },
     },
     {
       pattern: /config\/auditing\/request-headers\/(?<header>[^/]+)/,
-      about: 'Configures whether a request header is written to the audit log.',
+      about: 'Whether a request header stands in the audit log.',
       fields: {
         header: { type: 'string', in: 'path', about: 'The name of the header.' },
-        hmac: { type: 'bool', about: "Whether the header's value is hashed in the audit log." },
+        hmac: { type: 'bool', about: 'Whether its value is hashed.' },
       },
       operations: {
         read: (_, { header: name = '' }) => {
@@ -110,7 +107,7 @@ function corsOf(data: JsonObject): CorsConfig {
     throw invalidRequest("to allow all origins the '*' must be the only value for allowed_origins")
   const allowedHeaders = stringListField(data, 'allowed_headers')?.filter((header) => header !== '') ?? []
   if (!allowedHeaders.every((header) => HEADER_NAME.test(header)))
-    throw invalidRequest('allowed_headers contains an invalid header name')
+    throw invalidRequest('allowed_headers holds something that is no name of a header')
   return { allowedOrigins, allowedHeaders }
 }
 
@@ -124,8 +121,8 @@ function shownCors(config: CorsConfig | null): JsonObject {
 }
 
 function withHeader(name: string, { data }: LogicalRequest): (now: AuditedHeaders) => AuditedHeaders {
-  if (!HEADER_NAME.test(name)) throw invalidRequest('invalid header name')
-  if (NEVER_LOGGED.has(name)) throw invalidRequest('this header cannot be audited because it can contain a token')
+  if (!HEADER_NAME.test(name)) throw invalidRequest('this is no name of a header')
+  if (NEVER_LOGGED.has(name)) throw invalidRequest('this header is never logged: it carries the token')
   const hmac = boolField(data, 'hmac') ?? false
   return (now) => ({ ...without(now, name), [name]: { hmac } })
 }

@@ -1,6 +1,5 @@
 /**
- * The interface that the system backend needs from the core. It allows `sys/` to be understood and tested without a
- * core.
+ * What the system backend asks of the core. An interface, so that `sys/` can be read and tested without one.
  */
 import type { JsonObject, LoginName, TokenEntry } from '../../logical/index.ts'
 import type { UserLockoutConfig } from '../../logical/user-lockout.ts'
@@ -11,37 +10,34 @@ import type { FactsPort } from './facts.ts'
 import type { ConfigPort } from './config.ts'
 import type { LoggersPort } from './loggers.ts'
 
-/** The tunable settings of a mount. TTLs are in seconds, and 0 inherits the system value. */
+/** What can be tuned of a mount. TTLs in seconds, 0 inherits. */
 export interface MountConfig {
   readonly defaultLeaseTtl: number
   readonly maxLeaseTtl: number
-  /** Stored and returned, but has no effect because there is no mount-level cache to disable. */
+  /** Kept and shown; there is no cache in front of a mount that it could switch off. */
   readonly forceNoCache: boolean
   readonly listingVisibility: '' | 'hidden' | 'unauth'
-  /** Top-level fields that are written to the audit log in plaintext. */
+  /** Names of top-level fields that stand in clear in the audit log. */
   readonly auditNonHmacRequestKeys: readonly string[]
   readonly auditNonHmacResponseKeys: readonly string[]
-  /** Stored and returned, but unused. In Vault these apply to plugins that read or set their own headers. */
+  /** For plugins that read or answer headers of their own: kept and shown. */
   readonly passthroughRequestHeaders: readonly string[]
   readonly allowedResponseHeaders: readonly string[]
-  /** Auth mounts only. Empty means `default-service`. */
+  /** Auth mounts only; empty is `default-service`. */
   readonly tokenType: string
-  /** Auth mounts only, and set only after tuning: `UNTUNED_USER_LOCKOUT` with the tuned values applied. */
+  /** Auth mounts only, and only where it is tuned: `UNTUNED_USER_LOCKOUT` and what was asked for. */
   readonly userLockout?: UserLockoutConfig
 }
 
-/** A mount as seen by `sys/mounts` and `sys/auth`. */
+/** A mount as `sys/mounts` and `sys/auth` speak of it. */
 export interface MountView {
-  /** The mount path, with a trailing slash and without the `auth/` prefix. */
+  /** With trailing slash, without `auth/`. */
   readonly path: string
   readonly type: string
   readonly description: string
   readonly accessor: string
   readonly uuid: string
-  /**
-   * These three flags matter only with a cluster or an HSM. They are stored and returned but have no effect, as in a
-   * Vault without either.
-   */
+  /** These three mean something in a cluster or with a hardware module: kept and shown, as Vault does without one. */
   readonly local: boolean
   readonly sealWrap: boolean
   readonly externalEntropyAccess: boolean
@@ -54,7 +50,7 @@ export interface MountsPort {
   get(path: string): MountView | undefined
   enable(mount: Omit<MountView, 'accessor' | 'uuid'>): Promise<void>
   disable(path: string): Promise<void>
-  /** Updates a mount. `decide` receives the mount's latest state and can throw to cancel the update. */
+  /** `decide` may refuse by throwing; it is shown the mount as it is by then. */
   change(
     path: string,
     decide: (view: MountView) => Partial<Pick<MountView, 'description' | 'config' | 'options'>>,
@@ -62,21 +58,21 @@ export interface MountsPort {
 }
 
 export interface AuditDeviceView {
-  /** The device path, with a trailing slash. */
+  /** With trailing slash. */
   readonly path: string
   readonly type: string
   readonly description: string
   readonly options: Readonly<Record<string, string>>
-  /** Vault's "do not replicate" flag. Stored and returned, but has no effect. Default: false. */
+  /** Not replicated. Kept and shown, and means nothing here. Absent: false. */
   readonly local?: boolean
 }
 
 export interface AuditPort {
   list(): readonly AuditDeviceView[]
-  /** Enables an audit device and returns any warnings for the client. */
+  /** Warnings for whoever asked. */
   enable(device: AuditDeviceView): Promise<readonly string[]>
   disable(path: string): Promise<void>
-  /** Hashes `input` as the device at `path` would. Returns `undefined` if the device does not exist. */
+  /** `undefined` when there is no such device. */
   hash(path: string, input: string): string | undefined
 }
 
@@ -88,11 +84,11 @@ export type LeasePort = Pick<TokenLeases, 'find' | 'namesBelow' | 'revoke' | 're
 
 export interface ToolsPort {
   random(bytes: number): Buffer
-  /** `algorithm` is a Node.js hash name, such as `sha256`. */
+  /** `algorithm` is one of Node's names. */
   digest(algorithm: string, input: Uint8Array): Buffer
 }
 
-/** Provides the data for `sys/plenum/status`. Times are in Unix milliseconds. */
+/** What `sys/plenum/status` tells. Times in unix milliseconds. */
 export interface StatusPort {
   about(): AboutView
   auditDevices(): readonly AuditDeviceStatusView[]
@@ -114,19 +110,19 @@ export interface AuditDeviceStatusView {
   readonly refused: number
   readonly failingSince: number | undefined
   readonly lastFailure: { readonly reason: string; readonly time: number } | undefined
-  /** Disk space in bytes. A value is `undefined` if it is unknown or does not apply. */
+  /** In bytes; `undefined` where it is not known, or where there is none. */
   readonly disk:
     | { readonly free: number | undefined; readonly reserve: number; readonly held: number | undefined }
     | undefined
 }
 
 export interface LockoutPort {
-  /** Returns the names that are currently locked out, sorted. */
+  /** Who is locked out now. Sorted. */
   locked(): readonly LoginName[]
   unlock(accessor: string, alias: string): void
 }
 
-/** Access to the active encryption key and its rotation settings. Times are in Unix milliseconds. */
+/** The key that encrypts what is written now, and when it is replaced. Times in unix milliseconds. */
 export interface KeysPort {
   active(): { readonly term: number; readonly installed: number; readonly encryptions: number }
   rotation(): RotationView
@@ -137,34 +133,30 @@ export interface KeysPort {
 export interface RotationView {
   readonly enabled: boolean
   readonly maxOperations: number
-  /** The rotation interval in milliseconds. 0 disables time-based rotation. */
+  /** Milliseconds; 0 for none. */
   readonly interval: number
 }
 
-/** Rekey operations. All methods throw errors with Vault's messages. */
+/** All methods throw Vault's refusals. */
 export interface RekeyPort extends Rekey {
-  /** Parses PGP keys and returns one recipient per key, in the same order. */
+  /** One a key, in their order. */
   readPgpKeys(keys: readonly string[]): Promise<readonly PgpRecipient[]>
-  /** Returns the backed-up key shares, or `undefined` if there are none. */
+  /** `undefined` when no shares are kept. */
   backup(): ShareBackup | undefined
   forgetBackup(): Promise<void>
 }
 
-/**
- * Root token generation, where `startFor` accepts a PGP key as a string. All methods throw errors with Vault's
- * messages.
- */
+/** Takes a PGP key as text. All methods throw Vault's refusals. */
 export interface RootGenerationPort extends Omit<RootGeneration, 'startFor'> {
   startFor(pgpKey: string): Promise<RootGenerationStatus>
 }
 
 export interface SnapshotsPort {
-  /** Streams a snapshot. No resources are held until the first chunk is read. */
+  /** Nothing is held before the first byte is asked for. */
   save(): AsyncIterable<Uint8Array>
   /**
-   * Replaces the store with a snapshot and leaves the server sealed. `force` allows a snapshot with different unseal
-   * keys.
-   * @throws {LogicalError} 400 if the snapshot is rejected, in which case nothing has changed
+   * Replaces the store; the server is sealed when it resolves. `force`: also by a snapshot of other unseal keys.
+   * @throws {LogicalError} 400 for a snapshot that cannot be taken; nothing has changed then
    */
   restore(upload: AsyncIterable<Uint8Array>, force: boolean): Promise<void>
 }
@@ -199,34 +191,32 @@ export interface SystemHost {
   readonly quotas: QuotasPort
   readonly config: ConfigPort
   readonly status: StatusPort
-  /** `undefined` if the host program has no log. */
+  /** `undefined` where the program keeps no log. */
   readonly loggers: LoggersPort | undefined
   /** System-wide lease TTLs in seconds, for tuning reads. */
   readonly leaseTtl: LeaseTtl
   tokenByText(token: string): TokenEntry | undefined
   tokenByAccessor(accessor: string): TokenEntry | undefined
-  /** Returns the token's capabilities on `path`, sorted: `['root']`, `['deny']`, or those that its policies grant. */
+  /** Sorted; `['root']`, `['deny']`, or what the policies allow. */
   capabilities(token: TokenEntry, path: string): readonly string[]
-  /** Returns the combined rules of the token's policies, by path. */
+  /** What the token's policies say, path by path. */
   rules(token: TokenEntry): ResultantRules
-  /** Checks whether the token has any capability at or under a mount path (including the `auth/` prefix). */
+  /** Whether the token may do anything at or below a mount's path (`auth/` included). */
   sees(token: TokenEntry, mountPath: string): boolean
-  /**
-   * Returns the OpenAPI document for the mounts that the token can see. Without a token, it includes no mounts (S50).
-   */
+  /** The OpenAPI document of what a token may see; without one, of nothing that was mounted (S50). */
   openApi(token: TokenEntry | undefined): JsonObject
-  /** Returns the secrets or auth mount that contains `path`, with the mount's full path. */
+  /** The secret or auth mount a path lies in, with its full path. */
   mountOf(path: string): { readonly view: MountView; readonly fullPath: string } | undefined
   readonly wrapping: WrappingPort
   readonly leases: LeasePort
   readonly tools: ToolsPort
   readonly snapshots: SnapshotsPort
-  /** Returns the current time in Unix milliseconds. */
+  /** Unix milliseconds. */
   readonly now: () => number
   /**
-   * Moves a mount. Both paths are full request paths (including `auth/`) with a trailing slash. Resolves after
-   * everything issued under the old path has been revoked.
-   * @throws {LogicalError} if `from` is not a movable mount, or `to` is unavailable
+   * Gives a mount another path. Both as in a request path (`auth/` included), with trailing slash. When it resolves, all
+   * that was given out under the old path is revoked.
+   * @throws {LogicalError} when `from` is no mount that can move, or `to` is not free
    */
   remount(from: string, to: string): Promise<void>
   uuid(): string

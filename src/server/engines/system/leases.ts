@@ -1,6 +1,6 @@
 /**
- * `sys/leases` and its legacy aliases (`sys/renew`, `sys/revoke`, ...). They share one route table, so that both get
- * the same checks (S17). Leases are implemented in `token/leases.ts`.
+ * `sys/leases` and its older spellings (`sys/renew`, `sys/revoke`, ...): one table, so that both have the same checks
+ * (S17). What a lease is here is `token/leases.ts`.
  */
 import {
   type Field,
@@ -16,42 +16,38 @@ import { formatInstant } from '../../logical/duration.ts'
 import { stringField } from '../../logical/fields.ts'
 import type { LeasePort, SystemHost } from './host.ts'
 
-/** Lease paths that require sudo, because they list or revoke other clients' leases. */
+/** Whoever may end or see what others have. */
 export const LEASE_SUDO: RegExp =
   /^(?:leases(?:\/count)?|leases\/lookup\/.*|(?:leases\/)?revoke-(?:prefix|force)(?:\/.*)?)$/
 
-const LEASE_ID: Field = { type: 'string', about: 'The lease ID.' }
-const URL_LEASE_ID: Field = { type: 'string', in: 'path', about: 'The lease ID. Takes precedence over lease_id.' }
-const PREFIX: Field = {
-  type: 'string',
-  in: 'path',
-  about: 'The path that created the leases, or a prefix of that path.',
-}
-const TYPE: Field = { type: 'string', in: 'query', about: 'The lease type. Only `irrevocable` is supported.' }
+const LEASE_ID: Field = { type: 'string', about: 'The lease that is meant.' }
+const URL_LEASE_ID: Field = { type: 'string', in: 'path', about: 'The lease that is meant; counts before lease_id.' }
+const PREFIX: Field = { type: 'string', in: 'path', about: 'The path that made the leases, or the beginning of it.' }
+const TYPE: Field = { type: 'string', in: 'query', about: '`irrevocable`, the only one that can be asked for.' }
 
 export function leaseRoutes({ leases, now }: SystemHost): Route[] {
   return [
     {
       pattern: /leases/,
-      about: 'Lists the leases that could not be revoked.',
+      about: 'Leases that could not be ended.',
       fields: { type: TYPE },
       operations: { read: (request) => irrevocable(request, { leases: [] }) },
     },
     {
       pattern: /leases\/count/,
-      about: 'Counts the leases that could not be revoked.',
+      about: 'How many leases could not be ended.',
       fields: { type: TYPE },
       operations: { read: (request) => irrevocable(request, { counts: {} }) },
     },
     {
       pattern: /leases\/lookup/,
-      about: 'Returns the properties of a lease.',
+      about: 'What is known of a lease.',
       fields: { lease_id: LEASE_ID },
       operations: { update: (request) => lookup(leases, request, now()) },
     },
     {
       pattern: /leases\/lookup\/(?<prefix>.*)/,
-      about: 'Lists the leases under a path.',
+      about: 'The leases below a path.',
       fields: { prefix: PREFIX },
       operations: {
         list: async (_, { prefix = '' }) => ({ kind: 'list', keys: await leases.namesBelow(prefix) }),
@@ -59,13 +55,13 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
     },
     {
       pattern: /(?:leases\/)?renew(?:\/(?<url_lease_id>.+))?/,
-      about: 'Renews a lease. Token leases are rejected: renew tokens through auth/token.',
+      about: 'Renews a lease: refused for those of tokens, which are renewed at auth/token.',
       fields: { url_lease_id: URL_LEASE_ID, lease_id: LEASE_ID },
       operations: { update: (request, parameters) => renew(leases, leaseId(request, parameters)) },
     },
     {
       pattern: /(?:leases\/)?revoke(?:\/(?<url_lease_id>.+))?/,
-      about: 'Revokes a lease and its token.',
+      about: 'Ends a lease, and what it was for.',
       fields: { url_lease_id: URL_LEASE_ID, lease_id: LEASE_ID },
       operations: {
         update: async (request, parameters) => {
@@ -75,10 +71,9 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
       },
     },
     {
-      // In Vault, `revoke-force` drops a lease even if its backend fails to revoke it. That cannot happen here, so both
-      // paths behave the same.
+      // Force means: forget the lease even if the backend cannot end it. Here it always can.
       pattern: /(?:leases\/)?revoke-(?:prefix|force)\/(?<prefix>.+?)\/?/,
-      about: 'Revokes all leases under a path.',
+      about: 'Ends all leases below a path.',
       fields: { prefix: PREFIX },
       operations: {
         update: async (_, { prefix = '' }) => {
@@ -89,7 +84,7 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
     },
     {
       pattern: /leases\/tidy/,
-      about: 'Cleans up records left by expired or revoked leases.',
+      about: 'Takes away what leases that are gone have left behind.',
       fields: {},
       operations: {
         update: async () => {
@@ -101,7 +96,7 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
   ]
 }
 
-/** Returns the request's lease ID. An ID in the URL takes precedence over one in the body. */
+/** The path names the lease before the body does. */
 function leaseId({ data }: LogicalRequest, { url_lease_id: id }: PathParameters): string {
   const leaseId = id ?? stringField(data, 'lease_id') ?? ''
   if (leaseId === '') throw invalidRequest('lease_id must be specified')
@@ -127,14 +122,14 @@ function leaseData(id: string, entry: TokenEntry, now: number): JsonObject {
   }
 }
 
-/** Always fails: every lease on this server belongs to a token, and tokens are renewed through `auth/token`. */
+/** Every lease here is a token's, and those are renewed at `auth/token`. */
 function renew(leases: LeasePort, id: string): never {
   throw invalidRequest(
     leases.find(id) === undefined ? 'lease not found' : 'tokens cannot be renewed through this endpoint',
   )
 }
 
-/** Reports irrevocable leases. There are never any, because revoking a token involves only the local store. */
+/** Leases that could not be ended. To end a token takes only the store, so there are none. */
 function irrevocable({ data }: LogicalRequest, none: JsonObject): LogicalResponse {
   if (stringField(data, 'type') !== 'irrevocable') return { kind: 'none' }
   return { kind: 'data', data: { lease_count: 0, ...none } }

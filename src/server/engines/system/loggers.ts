@@ -1,6 +1,6 @@
 /**
- * `sys/loggers`: changes the log level of each server component until the server stops or reloads its configuration.
- * Requires sudo. Available only if the host program has a log.
+ * `sys/loggers`: how much the server's own log tells, part by part, until it ends or reads its configuration anew.
+ * Needs sudo. There only where the program that runs the server keeps a log.
  */
 import { invalidRequest, type Field, type JsonObject, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
@@ -8,15 +8,13 @@ import { stringField } from '../../logical/fields.ts'
 export type LoggerLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error'
 
 export interface LoggersPort {
-  /** Returns the log level of each component, by name. */
+  /** By the name of the part. */
   levels(): Readonly<Record<string, LoggerLevel>>
-  /**
-   * Sets a log level. An `undefined` level restores the configured one. If `part` is omitted, all components change.
-   */
+  /** Without a level: as the configuration says. Without a part: all of them. */
   setLevel(level: LoggerLevel | undefined, part?: string): void
 }
 
-/** The level names that Vault accepts. */
+/** Vault's words for them. */
 const LEVELS: ReadonlyMap<string, LoggerLevel> = new Map([
   ['trace', 'trace'],
   ['debug', 'debug'],
@@ -28,8 +26,8 @@ const LEVELS: ReadonlyMap<string, LoggerLevel> = new Map([
   ['err', 'error'],
 ])
 
-const NAME: Field = { type: 'string', in: 'path', about: 'The logger name, as it appears in log lines.' }
-const LEVEL: Field = { type: 'string', about: 'The log level: `trace`, `debug`, `info`, `warn` or `error`.' }
+const NAME: Field = { type: 'string', in: 'path', about: 'The part of the server, by the name that its lines bear.' }
+const LEVEL: Field = { type: 'string', about: '`trace`, `debug`, `info`, `warn` or `error`.' }
 
 export function loggerRoutes(loggers: LoggersPort): Route[] {
   const levelOf = (part: string): LoggerLevel | undefined => {
@@ -45,7 +43,7 @@ export function loggerRoutes(loggers: LoggersPort): Route[] {
   return [
     {
       pattern: /loggers\/?/,
-      about: 'Reads, sets or resets the log level of all loggers.',
+      about: 'How much each part of the server tells in its log.',
       fields: { level: LEVEL },
       operations: {
         read: () => ({ kind: 'data', data: { ...loggers.levels() } }),
@@ -55,12 +53,12 @@ export function loggerRoutes(loggers: LoggersPort): Route[] {
     },
     {
       pattern: /loggers\/(?<name>[^/]+)/,
-      about: 'Reads, sets or resets the log level of one logger.',
+      about: 'How much one part of the server tells in its log.',
       fields: { name: NAME, level: LEVEL },
       operations: {
         read: (_, { name = '' }) => {
           const level = levelOf(name)
-          // An unknown logger returns an empty object, as in Vault.
+          // As Vault: of a part that there is not, nothing.
           return { kind: 'data', data: level === undefined ? {} : { [name]: level } }
         },
         update: ({ data }, { name = '' }) => change(wantedLevel(data), name),

@@ -1,4 +1,4 @@
-/** `sys/policies/password`: stores password policies verbatim and generates passwords from them. */
+/** `sys/policies/password`: rules for passwords, kept as written, and passwords made by them. */
 import { type Field, LogicalError, type LogicalResponse, NAME, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
 import { generatePassword, type PasswordPolicy, PasswordPolicyError, parsePasswordPolicy } from '../../policy/index.ts'
@@ -22,16 +22,16 @@ export function passwordPolicyRoutes({ storage, random }: PasswordPolicies): Rou
   return [
     {
       pattern: /policies\/password\/?/,
-      about: 'Lists the names of all password policies.',
+      about: 'The names of all password policies.',
       fields: {},
       operations: { list, read: list },
     },
     {
       pattern: new RegExp(`policies/password/(?<name>${NAME})`),
-      about: 'Manages a password policy: the length and required characters of generated passwords.',
+      about: 'A password policy: how long passwords are, and what must be in them.',
       fields: {
         name: POLICY_NAME,
-        policy: { type: 'string', about: 'The policy in HCL or JSON, optionally base64-encoded.' },
+        policy: { type: 'string', about: 'The policy, in HCL or JSON, as text or in base64.' },
       },
       operations: {
         read: (_, { name = '' }) => ({ kind: 'data', data: { policy: textOf(name) } }),
@@ -51,7 +51,7 @@ export function passwordPolicyRoutes({ storage, random }: PasswordPolicies): Rou
     },
     {
       pattern: new RegExp(`policies/password/(?<name>${NAME})/generate`),
-      about: 'Generates a password from a policy. The password is not stored.',
+      about: 'Makes a password by a policy; it is kept nowhere.',
       fields: { name: POLICY_NAME },
       operations: {
         read: (_, { name = '' }) => ({

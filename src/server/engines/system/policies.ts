@@ -23,15 +23,10 @@ export function policyRoutes(policies: PolicyStore): Route[] {
   }
   const list = (): LogicalResponse => ({ kind: 'list', keys: policies.list() })
   return [
-    {
-      pattern: /policies\/acl\/?/,
-      about: 'Lists the names of all ACL policies.',
-      fields: {},
-      operations: { list, read: list },
-    },
+    { pattern: /policies\/acl\/?/, about: 'The names of all policies.', fields: {}, operations: { list, read: list } },
     {
       pattern: /policies\/acl\/(?<name>.+)/,
-      about: 'Reads, writes or deletes an ACL policy.',
+      about: 'A policy: who has it may do what its rules allow.',
       fields: { name: NAME, policy: POLICY },
       operations: {
         read: (_, { name = '' }) => read(name, 'policy'),
@@ -41,7 +36,7 @@ export function policyRoutes(policies: PolicyStore): Route[] {
     },
     {
       pattern: /policy\/?/,
-      about: 'Legacy alias of policies/acl.',
+      about: 'The older path of policies/acl.',
       fields: {},
       operations: {
         read: () => ({ kind: 'data', data: { policies: [...policies.list()], keys: [...policies.list()] } }),
@@ -50,11 +45,11 @@ export function policyRoutes(policies: PolicyStore): Route[] {
     },
     {
       pattern: /policy\/(?<name>.+)/,
-      about: 'Legacy alias of policies/acl/{name}.',
+      about: 'The older path of policies/acl/{name}.',
       fields: {
         name: NAME,
         policy: POLICY,
-        rules: { type: 'string', about: 'Deprecated: use policy.', deprecated: true },
+        rules: { type: 'string', about: 'The older name of policy.', deprecated: true },
       },
       operations: {
         read: (_, { name = '' }) => read(name, 'rules'),

@@ -1,4 +1,4 @@
-/** `sys/quotas`: manages rate limits and their configuration. Requests are counted in `server/quota`. */
+/** `sys/quotas`: rate limits and their configuration. What counts requests is `server/quota`. */
 import {
   invalidRequest,
   type JsonObject,
@@ -15,27 +15,23 @@ export function quotaRoutes(host: SystemHost): Route[] {
   return [
     {
       pattern: /quotas\/rate-limit\/?/,
-      about: 'Lists the names of all rate limits.',
+      about: 'The names of all rate limits.',
       fields: {},
       operations: { list: () => ({ kind: 'list', keys: quotas.list().map(({ name }) => name) }) },
     },
     {
       pattern: /quotas\/rate-limit\/(?<name>[^/]+)/,
-      about: 'Manages a rate limit: the number of requests allowed per client address in each interval.',
+      about: 'A rate limit: how many requests of one address are answered in a time.',
       fields: {
         name: { type: 'string', in: 'path', about: 'The name of the rate limit.' },
-        rate: { type: 'number', about: 'Number of requests allowed per interval.' },
-        interval: { type: 'duration', about: 'The interval that the rate applies to. Defaults to one second.' },
+        rate: { type: 'number', about: 'How many requests the interval allows.' },
+        interval: { type: 'duration', about: 'The time that the rate is counted in; a second when left out.' },
         block_interval: {
           type: 'duration',
-          about:
-            'How long to block an address that exceeds the limit. With 0, it is blocked only while over the limit.',
+          about: 'How long an address that went too far is refused; 0 for no longer than needed.',
         },
-        path: {
-          type: 'string',
-          about: 'The mount, or path within a mount, that the limit applies to. If empty, it applies to all requests.',
-        },
-        role: { type: 'string', about: 'Must be empty: per-role rate limits are not supported.' },
+        path: { type: 'string', about: 'A mount, and what of it the limit is for; all requests when empty.' },
+        role: { type: 'string', about: 'Refused unless empty: limits of one role are not available.' },
       },
       operations: {
         read: (_, { name = '' }) => {
@@ -54,14 +50,11 @@ export function quotaRoutes(host: SystemHost): Route[] {
     },
     {
       pattern: /quotas\/config/,
-      about: 'Reads or updates the settings shared by all rate limits.',
+      about: 'What holds for all rate limits.',
       fields: {
-        rate_limit_exempt_paths: { type: 'list', about: 'Paths that are exempt from all rate limits.' },
-        enable_rate_limit_audit_logging: {
-          type: 'bool',
-          about: 'Whether rate-limited requests are written to the audit log.',
-        },
-        enable_rate_limit_response_headers: { type: 'bool', about: 'Whether responses include rate limit headers.' },
+        rate_limit_exempt_paths: { type: 'list', about: 'Paths that no limit is for.' },
+        enable_rate_limit_audit_logging: { type: 'bool', about: 'Whether refusals by a limit stand in the audit log.' },
+        enable_rate_limit_response_headers: { type: 'bool', about: 'Whether answers tell what a limit leaves.' },
       },
       operations: {
         read: () => ({
@@ -94,12 +87,12 @@ function ruleOf(host: SystemHost, name: string, data: JsonObject): RateLimitRule
   const rate = numberField(data, 'rate') ?? 0
   if (!(rate > 0)) throw invalidRequest("'rate' is invalid")
   const intervalSeconds = durationField(data, 'interval') ?? 0
-  if ((stringField(data, 'role') ?? '') !== '') throw invalidRequest('per-role rate limits are not supported')
+  if ((stringField(data, 'role') ?? '') !== '') throw invalidRequest('quotas of a role are not available')
   return {
     name,
     ...placeOf(host, (stringField(data, 'path') ?? '').replace(/^\/+/, '')),
     rate,
-    // As in Vault, 0 means the default of one second.
+    // Vault: 0 is the default of a second.
     intervalSeconds: intervalSeconds === 0 ? 1 : intervalSeconds,
     blockIntervalSeconds: durationField(data, 'block_interval') ?? 0,
   }
@@ -112,7 +105,7 @@ function placeOf(host: SystemHost, path: string): Pick<RateLimitRule, 'mount' | 
   return { mount, suffix: path.slice(mount.length) }
 }
 
-/** Builds the response for a rate limit. Do not add fields: hvac compares the whole response. */
+/** These keys and no others: hvac compares the whole answer. */
 function shown(rule: RateLimitRule): JsonObject {
   return {
     type: 'rate-limit',

@@ -1,13 +1,13 @@
 /**
- * Resolves the names in one Python file. Edits need more certainty than findings do, so a name resolves to its import
- * only if nothing else in the file binds it.
+ * The names of one file. An edit needs certainty where a finding can guess: a name means what was imported only if
+ * nothing else in the file binds it.
  */
 import type { CodeFile } from '../facts.ts'
 import type { Node } from '../parser.ts'
 import { field, parentAs, partsOf } from './tree.ts'
 
 interface Import {
-  /** The local name, or `*` for a wildcard import. */
+  /** `*` for all names of a module. */
   readonly local: string
   readonly dotted: string
   readonly statement: Node
@@ -16,7 +16,7 @@ interface Import {
 export interface Module extends CodeFile {
   readonly root: Node
   readonly imports: readonly Import[]
-  /** Returns every identifier with this name, including attributes and keyword arguments. */
+  /** Every identifier with this text, also attributes and keywords. */
   spelled(name: string): readonly Node[]
 }
 
@@ -50,7 +50,7 @@ function importsOf(path: string, statement: Node): Import[] {
   })
 }
 
-/** Checks whether the node is the target of an assignment, deletion or declaration. */
+/** Whether the node is assigned, deleted or declared here. */
 export function isBound(node: Node): boolean {
   const { parent } = node
   if (parent === null) return false
@@ -62,7 +62,7 @@ export function isBound(node: Node): boolean {
 
 const isInImport = ({ parent }: Node): boolean => /import/.test(`${parent?.type} ${parent?.parent?.type}`)
 
-/** Returns the identifiers that refer to the variable `name`, excluding imports. */
+/** Where the name stands for a variable, outside of imports. */
 export const mentionsOf = (module: Module, name: string): Node[] =>
   module
     .spelled(name)
@@ -71,10 +71,7 @@ export const mentionsOf = (module: Module, name: string): Node[] =>
 
 const meanings = new WeakMap<Module, Map<string, string>>()
 
-/**
- * Resolves an expression to its dotted import path, such as `airflow.models.Variable.get` for `V.get`. Returns an empty
- * string if the name is not imported.
- */
+/** `airflow.models.Variable.get` for `V.get`. Empty for what is not imported. */
 export function fullName(module: Module, node: Node | undefined): string {
   if (node?.type === 'attribute') {
     const owner = fullName(module, field(node, 'object'))
@@ -90,23 +87,19 @@ export function fullName(module: Module, node: Node | undefined): string {
 function meaningOf(module: Module, name: string): string {
   const [first, ...others] = module.imports.filter(({ local }) => local === name).map(({ dotted }) => dotted)
   if (first === undefined || mentionsOf(module, name).some(isBound)) return ''
-  // Code that supports both Airflow 2 and 3 imports the same class from two different modules.
+  // Code for two lines of Airflow imports one class from two places.
   const agree = others.every((other) => other === first || [first, other].every((one) => one.startsWith('airflow.')))
   return agree ? first : ''
 }
 
-/**
- * Returns the names of a definition's decorators without their module, such as `task.branch`. Decorators that are not
- * from Airflow are returned as empty strings.
- */
+/** Airflow's own decorators without their module (`task.branch`); others are empty. */
 export const decoratorsOf = (module: Module, definition: Node): string[] =>
   partsOf(parentAs(definition, 'decorated_definition', 'definition'))
     .filter(({ type }) => type === 'decorator')
     .map((decorator) => {
       const [written] = partsOf(decorator)
       const [head, ...rest] = (field(written, 'function') ?? written)?.text.split('.') ?? []
-      // Ignore rebinding here: `dag = my_dag()` and `for task in …` are common, and do not affect earlier `@dag` and
-      // `@task` decorators.
+      // `dag = my_dag()` and `for task in …` are usual, and leave the decorators above them what they are.
       const dotted = [module.imports.find(({ local }) => local === head)?.dotted, ...rest].join('.')
       return /^airflow\.(?:decorators|sdk|models\.dag)\.(.+)/.exec(dotted)?.[1] ?? ''
     })

@@ -1,7 +1,4 @@
-/**
- * Determines how to move a read so that it runs inside a task. The result is plain data, so it stays valid after the
- * syntax tree is freed.
- */
+/** Where one read can go so that it happens in a task. The answer is plain data, and outlives the tree. */
 import type { Node } from '../parser.ts'
 import { buildsDag, fullName, isBound, mentionsOf, type Module } from './module.ts'
 import { everyUseElsewhere, type Project } from './project.ts'
@@ -24,14 +21,11 @@ import {
   topOf,
 } from './tree.ts'
 
-/** A read inside a task: either an existing read, or a copy of a top-level assignment. */
+/** A read inside a task: the old one, or a copy of a top-level assignment. */
 export type TaskSite = {
-  /** The offset of the enclosing task function. */
+  /** The offset of the function. */
   readonly scope: number
-  /**
-   * The line before which a connection lookup can be inserted to serve this read and later ones. `block` is the offset
-   * of the enclosing block.
-   */
+  /** The offset of the block, and the line in it before which a connection can be fetched for this and later reads. */
   readonly lead: (LineStart & { readonly block: number }) | undefined
 } & (
   | { readonly how: 'in-place'; readonly span: Span }
@@ -44,7 +38,7 @@ export interface Move {
   readonly removal?: Span
 }
 
-/** Matches node types that evaluate each of their children exactly once. */
+/** Nodes that evaluate all their parts, once. */
 const UNCONDITIONAL =
   /^(?:expression_statement|return_statement|assignment|call|argument_list|keyword_argument|dictionary|pair|list|tuple|expression_list|parenthesized_expression|attribute|binary_operator|string|concatenated_string|interpolation|with_statement|with_clause|with_item|as_pattern)$/
 const LOOKS_UP_NAMES = /\b(?:globals|locals|vars)\(\)(?!\[[^\n]*\]\s*=[^=])|(?<![\w.])(?:eval|exec)\(|\bsys\.modules\b/
@@ -65,7 +59,7 @@ const isCaught = (node: Node, byAnyHandler: boolean): boolean =>
     .filter(({ type, text }) => type === 'except_clause' || (type === 'with_clause' && /\bsuppress\(/.test(text)))
     .some(({ text }) => byAnyHandler || /\b(?:KeyError|LookupError|Airflow\w+)\b/.test(text.split(':')[0] ?? ''))
 
-/** Returns the `int(…)` or `float(…)` call that wraps the read, or the read itself if there is none. */
+/** The read with an `int(…)` or `float(…)` around it. */
 function converted(module: Module, node: Node): Node {
   const call = node.parent?.type === 'argument_list' && node.parent.namedChildCount === 1 ? node.parent.parent : null
   const name = field(call, 'function')?.text ?? ''
@@ -76,7 +70,7 @@ function inPlace(project: Project, module: Module, node: Node): Move | Reason {
   const task = taskFunctionOf(project, module, node)
   if (task === undefined || !runsInTask(project, module, node)) return 'outside'
   const above = ancestorsOf(node)
-  // `f"{x=}"` includes its own source code in the output, so editing the expression would change the string.
+  // `f"{x=}"` prints its own code.
   if (above.some((one) => one.type === 'interpolation' && one.children.some(({ type }) => type === '='))) return 'form'
   const way = above.slice(
     0,
@@ -142,10 +136,7 @@ function isInOwnProcess(project: Project, module: Module, use: Node): boolean {
   return task === undefined || startsTask(module, task)
 }
 
-/**
- * Checks whether the statement runs unconditionally when its file or DAG loads, and can be removed without leaving its
- * block empty.
- */
+/** Whether the statement always runs with its file or DAG, and its block can do without it. */
 function standsAlone(module: Module, statement: Node): boolean {
   const opensDag = (node: Node): boolean =>
     node.type === 'with_statement' &&
@@ -165,7 +156,7 @@ function standsAlone(module: Module, statement: Node): boolean {
 const isExported = (project: Project, module: Module, name: string): boolean =>
   module.spelled('__all__').length > 0 || !everyUseElsewhere(project, module, name, () => false)
 
-/** Checks whether this use may mutate a dict or connection, or pass it to code that does. */
+/** Whether this use may change a dict or a connection, or hand it to code that does. */
 function mayChange(read: Read, use: Node): boolean {
   if (read.kind !== 'connection') return read.isJson || /[[{]/.test(read.fallback ?? '')
   const attribute = parentAs(use, 'attribute', 'object')

@@ -1,7 +1,4 @@
-/**
- * Tracks a name through the files that import it. A file is parsed only if its imports mention the module that defines
- * the name.
- */
+/** Follows a name into the files that import it. A file is parsed only when its imports mention the name's module. */
 import type { CodeFile } from '../facts.ts'
 import type { Node, ParsePython } from '../parser.ts'
 import { fullName, mentionsOf, type Module, moduleOf } from './module.ts'
@@ -9,9 +6,9 @@ import { parentAs } from './tree.ts'
 
 export interface Project {
   readonly python: readonly CodeFile[]
-  /** The paths of the files that Airflow loads, excluding scripts and tests. */
+  /** Paths of what Airflow loads: no scripts, no tests. */
   readonly dagCode: ReadonlySet<string>
-  /** Returns the files that may import `file`. The result can include false positives. */
+  /** May hold files that do not import it. */
   importersOf(file: CodeFile): readonly CodeFile[]
   open<T>(file: CodeFile, read: (module: Module) => T): T
 }
@@ -37,7 +34,7 @@ export function projectOf(files: readonly CodeFile[], dagCode: readonly string[]
   }
 }
 
-/** Checks whether `accepts` returns true for every import and use of a top-level name in other files. */
+/** Whether `accepts` holds for each import and each mention of a top-level name in other files. */
 export function everyUseElsewhere(
   project: Project,
   home: CodeFile,
@@ -65,7 +62,7 @@ export function everyUseElsewhere(
         module.imports.every(({ local, dotted, statement }) => {
           if (isOurs(dotted, '.*')) return follows(name)
           if (isOurs(dotted, `.${name}`)) return accepts(module, statement) && follows(local)
-          // If the module object itself is passed around, for example to getattr, any of its names may be accessed.
+          // A module that is handed on, as to getattr, can be asked for any name.
           return !isOurs(dotted, '') || mentionsOf(module, local).every((use) => parentAs(use, 'attribute', 'object'))
         })
       )

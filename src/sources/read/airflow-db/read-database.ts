@@ -1,13 +1,10 @@
-/** Reads all connections and variables from Airflow's database, in row order. */
+/** Reads all connections and variables of Airflow's database, in the order of their rows. */
 import type { AirflowDatabase } from '../../../airflow/db/index.ts'
 import type { Finding, FoundEntry, Reading } from '../found.ts'
 import type { RowReader } from './row-reader.ts'
 import { plural } from '../../../base/text/plural.ts'
 
-/**
- * Reads the database and reports unreadable rows as findings.
- * @throws {ImportError} if the database cannot be read at all.
- */
+/** Rows that cannot be read are findings. @throws {ImportError} when the database cannot be read at all. */
 export async function readAirflowDatabase(
   database: AirflowDatabase,
   rows: RowReader,
@@ -25,7 +22,7 @@ export async function readAirflowDatabase(
       else blanked += 1
     }
   }, signal)
-  const moved = blanked === 0 ? [] : [`${plural(blanked, 'row was', 'rows were')} already moved to Vault`]
+  const moved = blanked === 0 ? [] : [`${plural(blanked, 'row was', 'rows were')} moved to Vault before`]
   return {
     source: 'airflow-db',
     label: database.target.label,

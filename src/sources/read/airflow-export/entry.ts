@@ -1,6 +1,5 @@
 /**
- * The format-independent representation of an export's entries: an id and a value. In the `env` format, every value is
- * a string.
+ * The entries of an export in one form for all its formats: an id and its value. The value of an `env` line is a text.
  */
 import type { PlainReading } from '../json-text.ts'
 import type { YamlNode } from '../located-tree.ts'
@@ -14,10 +13,10 @@ export interface Entry {
   readonly origin: Origin
 }
 
-/** The entries of a file, parsed but not yet interpreted as connections or variables. */
+/** What a file holds, read but not yet understood. */
 export interface Entries {
   readonly format: ExportFormat
-  /** Interprets an unquoted scalar according to the file's format. */
+  /** What a scalar without quotes means in this format. */
   readonly plain: PlainReading
   readonly entries: readonly Entry[]
 }

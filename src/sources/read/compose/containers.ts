@@ -1,6 +1,4 @@
-/**
- * Resolves the container configuration of each service in a compose project, and detects which services run Airflow.
- */
+/** Works out what each service of a compose project gets when it starts, and whether it runs Airflow. */
 import { basename, dirname, resolve } from 'node:path'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { decodeText, type TextFile } from '../text-files.ts'
@@ -16,26 +14,26 @@ import { type Setting, settingsOf } from './setting.ts'
 export interface Container {
   readonly name: string
   readonly image: string | undefined
-  /** The service's own `build` section, or that of another service that builds the same image. */
+  /** Its own, or that of the service that builds its image. */
   readonly build: Build | undefined
-  /** Undefined if the service has no build or the Dockerfile is missing. */
+  /** Undefined if nothing is built, or the file is missing. */
   readonly dockerfile: TextFile | undefined
-  /** The build arguments. */
+  /** The arguments of its build. */
   readonly args: ReadonlyMap<string, Sensitive<string>>
-  /** The entrypoint and the command, joined with a space. */
+  /** Entry point and command. */
   readonly command: string
-  /** The variables from the Dockerfile, the env files and the service, applied in that order. Omits unset variables. */
+  /** From the Dockerfile, the env files and the service, in that order. It has no name that is left unset. */
   readonly environment: ReadonlyMap<string, Sensitive<string>>
-  /** Maps each environment variable to the variables that its value refers to in the compose file. */
+  /** By name, the variables that a value in the compose file refers to. */
   readonly takes: ReadonlyMap<string, readonly string[]>
-  /** The environment variables whose value requires an unset variable. They make docker compose reject the project. */
+  /** The names whose value needs a variable that is not set. Docker compose refuses the project for them. */
   readonly lacking: readonly string[]
-  /** The absolute paths of the service's env files. */
+  /** Absolute paths. */
   readonly envFiles: readonly string[]
   readonly mounts: readonly Mount[]
   readonly ports: readonly PublishedPort[]
   readonly isAirflow: boolean
-  /** Whether the container may parse DAGs or run tasks. */
+  /** Whether it may parse DAGs or run tasks. */
   readonly runsDags: boolean
 }
 
@@ -46,10 +44,7 @@ const AIRFLOW_IMAGE =
   /(?:^|\/)(?:apache\/airflow|(?:docker-|ap-)?airflow(?:-scheduler|-worker)?|astro-runtime)(?:[:@]|$)|astrocrpublic/
 const FROM_AIRFLOW = /^\s*FROM\s.*(?:airflow|astro-runtime|astrocrpublic)/im
 
-/**
- * Returns a container for each service. `files` are the compose files in `-f` order. Problems in the files are ignored
- * here, because `readCompose` reports them.
- */
+/** `files`: compose files in the order of `-f`. `readCompose` reports what is wrong with them. */
 export function readContainers(files: readonly TextFile[], options: ComposeOptions): readonly Container[] {
   const [first] = files
   if (first === undefined) return []
@@ -59,7 +54,7 @@ export function readContainers(files: readonly TextFile[], options: ComposeOptio
   const containers = [...services].map(([name, service]): Container => {
     const { image, mounts, ports } = service
     const build = service.build ?? builders.find((other) => other.image?.text === image?.text)?.build
-    // Docker also accepts a lower-case `dockerfile` as the default name.
+    // Docker also takes the default name in lower case.
     const names = build === undefined ? [] : [build.dockerfile, build.dockerfile.replace(/^Dockerfile$/, 'dockerfile')]
     const [dockerfile] = names.flatMap((one) => options.files.read(one, build?.context) ?? [])
     const built = dockerfile === undefined ? [] : (dockerSettings(dockerfile).groups.at(-1)?.settings ?? [])
@@ -94,7 +89,7 @@ function valueOf({ name, written }: Setting): [string, Sensitive<string>][] {
   return written.kind === 'refused' || written.value === undefined ? [] : [[name, written.value]]
 }
 
-/** What a built image contains: it is based on an Airflow image, it installs Airflow itself, or it has no Airflow. */
+/** What an image is built from: Airflow's image, another one into which Airflow is installed, or neither. */
 type Content = 'airflow' | 'installed' | 'other'
 
 function contentOf(dockerfile: TextFile, build: Build | undefined, { files }: ComposeOptions): Content | undefined {
@@ -106,14 +101,11 @@ function contentOf(dockerfile: TextFile, build: Build | undefined, { files }: Co
   )
   if ([text, ...lists.map((file) => decodeText(file).text)].some((one) => /apache[-/]airflow/.test(one)))
     return 'installed'
-  // Only Docker's official images, such as `python`, are known not to contain Airflow.
+  // Only Docker's own images, such as python, are known to lack Airflow.
   return /^\s*FROM\s+(?:--\S+\s+)*(?!--)\S*[/$]/im.test(text) ? undefined : 'other'
 }
 
-/**
- * Guesses whether a service runs Airflow. An Airflow setting from an env file is only weak evidence, because env files
- * are often shared with other services.
- */
+/** An env file is often shared with other services, so a setting of Airflow in one is weak evidence. */
 function runsAirflow(
   { image, build, environment, mounts }: Service,
   command: readonly string[],
@@ -130,6 +122,6 @@ function runsAirflow(
   if (hasCommand && (hasDags || settings.some(isSetting))) return true
   if (command.some((one) => /^airflow\b/.test(one)) || (build !== undefined && hasDags)) return true
   if (content === 'other') return false
-  // The image's content is unknown, so decide from the service's own Airflow settings.
+  // Nothing is known of the image.
   return own.some(({ name }) => build !== undefined || name === 'AIRFLOW__CORE__EXECUTOR')
 }

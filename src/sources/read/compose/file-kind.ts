@@ -1,4 +1,4 @@
-/** Distinguishes compose files, Dockerfiles and devcontainer.json by file name. */
+/** Tells compose files, Dockerfiles and devcontainer.json apart, by their names alone. */
 export type FileKind = 'compose' | 'dockerfile' | 'devcontainer'
 
 export function kindOf(path: string): FileKind {

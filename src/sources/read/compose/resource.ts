@@ -1,8 +1,8 @@
 /**
- * Reads the top-level `secrets` and `configs` of a compose file. A value may come from an environment variable, inline
- * content, another file, or an external store.
+ * Reads the top-level `secrets` and `configs` of a compose file. Their value is in an environment variable, in the file
+ * itself, in another file, or somewhere outside of compose.
  *
- * Invariant: every secret and config becomes an entry or a finding, except for credentials that Plenum created.
+ * Invariant: each of them is an object or a finding, except the credentials that Plenum itself created.
  */
 import { storedVariable } from '../../../airflow/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -65,7 +65,7 @@ function resourceOf(
 }
 
 function fieldText({ scope }: ServiceContext, { node }: YamlItem): Written {
-  return node.kind === 'scalar' ? interpolated(scope, node.text) : shapeRefused('the value must be a string')
+  return node.kind === 'scalar' ? interpolated(scope, node.text) : shapeRefused('it is no text')
 }
 
 export function layResource(below: Resource | undefined, top: Resource): Resource {
@@ -75,15 +75,13 @@ export function layResource(below: Resource | undefined, top: Resource): Resourc
 export type ResourceObject =
   | { readonly kind: 'found'; readonly found: FoundEntry }
   | { readonly kind: 'finding'; readonly finding: Finding }
-  /**
-   * Credentials that Plenum wrote for Airflow. They are needed to log in to Vault, so they cannot be stored in Vault.
-   */
+  /** Credentials that Plenum itself left there for Airflow. They open Vault, so they cannot be kept in it. */
   | { readonly kind: 'own' }
 
-/** Matches the `.plenum` folder next to plenum.yaml, which `plenum up` writes to. */
+/** The folder beside plenum.yaml that `plenum up` writes to. */
 const OWN_FOLDER = /(?:^|[\\/])\.plenum[\\/]/
 
-/** Turns a secret or config into an entry or a finding. `files` is used to read a secret's `file`. */
+/** `files`: where the secret's own file is read. */
 export function resourceObject(resource: Resource, files: Scope['files']): ResourceObject {
   const { kind, name, fields, lookUp, traceOf } = resource
   const refused = [...fields.values()].find(({ written }) => written.kind === 'refused')
@@ -107,7 +105,7 @@ export function resourceObject(resource: Resource, files: Scope['files']): Resou
   const path = textOf(resource, 'file')
   if (path !== undefined && OWN_FOLDER.test(path)) return { kind: 'own' }
   if (path !== undefined) return kind === 'config' ? problem(resource, 'config') : fileObject(resource, path, files)
-  const text = `${kind} ${name} has no source (file, environment, content or external)`
+  const text = `the ${kind} ${name} does not say where it is`
   return { kind: 'finding', finding: shapeFinding(resource.spot, name, text) }
 }
 
@@ -118,7 +116,7 @@ function substituted(resource: Resource, value: Sensitive<string>, trace: Trace)
   return { kind: 'found', found: withTrace(object(resource, value, []).found, trace) }
 }
 
-/** Returns a field's value. Never show it in a message, because it may contain an interpolated secret. */
+/** A field as text. It must not be shown, as it may hold the value of a variable. */
 function textOf({ fields }: Resource, key: (typeof FIELDS)[number]): string | undefined {
   const written = fields.get(key)?.written
   return written?.kind === 'text' ? written.value.reveal() : undefined
@@ -129,7 +127,7 @@ function fileObject(resource: Resource, path: string, files: Scope['files']): Re
   if (file === undefined) return problem(resource, 'unreadable')
   const { text, badLines } = decodeText(file)
   if (badLines.length > 0) return problem(resource, 'bytes')
-  const note = 'the secret file ends with a newline, which compose passes on as part of the secret'
+  const note = 'its file ends with a line end, which is a part of the secret as compose hands it on'
   const notes: Note[] = text.endsWith('\n') ? [{ kind: 'dialect', text: note }] : []
   return object(resource, sensitive(text), notes, file.path)
 }
@@ -140,44 +138,43 @@ const PROBLEMS: Readonly<Record<ProblemKind, Problem>> = {
   external: {
     severity: 'warning',
     code: 'import-compose-external',
-    text: 'is external, so Plenum cannot read it',
-    hint: 'add the value to Vault manually',
+    text: 'is kept outside of compose, where Plenum cannot read it',
+    hint: 'put its value into Vault by hand',
   },
   unset: {
     severity: 'error',
     code: 'import-compose-variable',
-    text: 'refers to a variable that is not set',
+    text: 'needs a variable that is set nowhere',
     hint: SET_IT,
   },
   config: {
     severity: 'warning',
     code: 'import-compose-file',
-    text: 'is a file, and config files are not imported',
-    hint: 'if the file contains a secret, add the secret to Vault manually',
+    text: 'is a file, which is not imported',
+    hint: 'if it holds a secret, put that into Vault by hand',
   },
   unreadable: {
     severity: 'error',
     code: 'import-compose-file',
-    text: 'refers to a file that cannot be read',
-    hint: 'create the file and import again',
+    text: 'is a file that cannot be read',
+    hint: 'put the file there, and import again',
   },
   bytes: {
     severity: 'error',
     code: 'import-not-text',
-    text: 'refers to a file that is not valid UTF-8',
+    text: 'is a file that is not UTF-8',
     hint: 'keep it as a file, or encode it as base64',
   },
 }
 
 function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBLEMS[what].hint): ResourceObject {
   const { severity, code, text } = PROBLEMS[what]
-  const message = `${kind} ${name} ${text}`
-  return { kind: 'finding', finding: { severity, code, where: whereIs(spot), id: name, text: message, hint } }
+  const said = `the ${kind} ${name} ${text}`
+  return { kind: 'finding', finding: { severity, code, where: whereIs(spot), id: name, text: said, hint } }
 }
 
 /**
- * Creates the entry. It has no line range for `--finish` to edit, because removing the source would make the item in
- * `secrets` invalid.
+ * Makes the object. It has no place that `--finish` could edit: an entry of `secrets` is invalid without its source.
  */
 function object(
   { kind, name, spot }: Resource,
@@ -188,6 +185,6 @@ function object(
   const origin = { source: 'compose', where: whereIs(spot), place: { kind: 'file', file } } as const
   const data = storedVariable(value)
   const found = { id: name, data, description: undefined, team: undefined, origin, notes }
-  // A config is not necessarily a secret, so it is classified later by its name and value.
+  // A config need not be a secret: its name and value decide that later.
   return { kind: 'found', found: kind === 'secret' ? { kind: 'secret', ...found } : { kind: 'name', ...found } }
 }

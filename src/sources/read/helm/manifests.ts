@@ -1,8 +1,7 @@
 /**
- * Collects the keys of Secrets and ConfigMaps, and the environment of containers, from Kubernetes manifests.
+ * Collects the keys of the Secrets and ConfigMaps among Kubernetes manifests, and the environment of their containers.
  *
- * Invariant: annotations are never read, because `kubectl.kubernetes.io/last-applied-configuration` contains a copy of
- * every value.
+ * Invariant: annotations are never read. `kubectl.kubernetes.io/last-applied-configuration` has a copy of every value.
  */
 import type { Finding } from '../found.ts'
 import { type GivenValues, type Key, VariableCollector } from './container-variables.ts'
@@ -18,7 +17,7 @@ export interface KeyHolder {
 export interface Manifests {
   readonly holders: readonly KeyHolder[]
   readonly containers: readonly GivenValues[]
-  /** The SealedSecret and ExternalSecret manifests, from which a controller creates a Secret. */
+  /** Objects from which a controller makes a Secret. */
   readonly sealed: readonly Placed[]
 }
 
@@ -46,10 +45,7 @@ export function readManifests(objects: readonly Placed[], findings: Finding[]): 
   return { holders, containers, sealed }
 }
 
-/**
- * Returns the connection, variable or setting that the Secret's labels declare for Airflow's Kubernetes secrets
- * backend. The backend reads the value from the `value` key.
- */
+/** What Airflow's backend for Kubernetes Secrets finds in the key `value` of this Secret. */
 export function labelOf({ object }: KeyHolder): Label | undefined {
   const label = (name: string): string => textBelow(object, 'metadata', 'labels', name)
   const [found] = LABELS.filter(([name]) => label(name) !== '')

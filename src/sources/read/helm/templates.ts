@@ -1,9 +1,9 @@
 /**
- * Parses YAML that is embedded in string values which the chart renders with `tpl`: `extraEnv`, `extraEnvFrom`, `data`
- * and `stringData`. Templates are never rendered here. A scalar keeps its template as written, and
- * `container-variables.ts` rejects it.
+ * Parses YAML that is inside a text of the values, where the chart executes templates (`tpl`): `extraEnv`,
+ * `extraEnvFrom`, `data` and `stringData`. Here no template is executed. A scalar keeps its template as it is written,
+ * and `container-variables.ts` refuses it.
  *
- * Invariant: if templates control which lines the string contains, the whole string is skipped.
+ * Invariant: if templates decide which lines the text has, nothing of it is read.
  */
 import type { Finding } from '../found.ts'
 import type { YamlItem, YamlNode, YamlScalar } from '../located-tree.ts'
@@ -22,14 +22,11 @@ export function templateFinding(where: string, id: string | undefined, text: str
     where,
     id,
     text,
-    hint: 'Plenum does not render templates; import the rendered chart with `helm template … | plenum import helm -`',
+    hint: 'templates are not executed: `helm template … | plenum import helm -` imports the result',
   }
 }
 
-/**
- * Parses the YAML embedded in a string. Returns undefined if it is empty or cannot be parsed. `isExecuted` says whether
- * the chart renders templates in the string.
- */
+/** Undefined where it cannot be read, or is empty. Templates matter only if `isExecuted`. */
 export function readNested(
   scalar: YamlScalar,
   placed: Placed,
@@ -40,21 +37,21 @@ export function readNested(
   const masked = isExecuted ? maskTemplates(text) : { text, templates: [], alone: [] }
   const where = placedAt(placed)
   if (masked === undefined) {
-    const message = 'this block is skipped, because templates control which lines it contains'
-    findings.push(templateFinding(where, undefined, message))
+    const said = 'templates decide which lines this text has; nothing of it is read'
+    findings.push(templateFinding(where, undefined, said))
     return undefined
   }
   const firstLine = firstLineOf(text, placed)
   const inner: Finding[] = []
   const documents = readLocatedYaml({ shown: '', text: masked.text, findings: inner })
   if (documents.length === 0 && inner.length > 0 && masked.templates.length > 0) {
-    const message = 'this block is skipped, because it is not valid YAML until its templates are rendered'
-    findings.push(templateFinding(where, undefined, message))
+    const said = 'this text is YAML only after its templates were executed; nothing of it is read'
+    findings.push(templateFinding(where, undefined, said))
     return undefined
   }
   for (const line of masked.alone) {
-    const message = 'this line contains only a template, whose output is not imported'
-    findings.push(templateFinding(lineAt(placed, firstLine, line), undefined, message))
+    const said = 'this is a template on its own; what it inserts is not read'
+    findings.push(templateFinding(lineAt(placed, firstLine, line), undefined, said))
   }
   for (const finding of inner) {
     const line = Number(/^:(\d+):/.exec(finding.where)?.[1] ?? 1)
@@ -67,7 +64,7 @@ export function readNested(
 interface Masked {
   readonly text: string
   readonly templates: readonly string[]
-  /** The 1-based numbers of the lines that contain only a template. */
+  /** Lines (from 1) that are a template and nothing else. */
   readonly alone: readonly number[]
 }
 
@@ -76,10 +73,7 @@ const COMMENT = /^\s*\{\{-?\s*\/\*/
 const OPEN = '\uE000'
 const CLOSE = '\uE001'
 
-/**
- * Replaces each template with a placeholder, so that the text can be parsed as YAML. Returns undefined if that is not
- * possible.
- */
+/** Replaces each template by a placeholder, so that the text is YAML. Undefined where that is not possible. */
 function maskTemplates(text: string): Masked | undefined {
   if (!holdsTemplate(text)) return { text, templates: [], alone: [] }
   const templates: string[] = []
@@ -91,13 +85,13 @@ function maskTemplates(text: string): Masked | undefined {
     const isAlone = bare.trim() === '' && bare !== line
     if (isAlone && CONTROL.test(line)) return undefined
     if (isAlone && !COMMENT.test(line)) alone.push(index + 1)
-    // Turn a template-only line into a YAML comment. Inside a multi-line string, the line remains part of the string.
+    // To YAML the line becomes a comment; within a text of several lines it stays a part of that text.
     lines.push(isAlone ? masked.replace(OPEN, `#${OPEN}`) : masked)
   }
   return { text: lines.join('\n'), templates, alone }
 }
 
-/** Returns the line twice: with its templates removed, and with each template replaced by a placeholder. */
+/** The line without its templates, and the line with a placeholder for each. */
 function maskLine(line: string, templates: string[]): readonly [bare: string, masked: string] {
   let bare = ''
   let masked = ''
@@ -121,8 +115,8 @@ function unmask(text: string, templates: readonly string[]): string {
 }
 
 /**
- * Returns the file line on which the embedded text starts. Returns 0 if its lines do not map to file lines, in which
- * case all of it is reported at its key.
+ * The line on which the text begins; 0 where it is not written line by line, so that all of it has the place of its
+ * key.
  */
 function firstLineOf(text: string, { span }: Placed): number {
   let end = text.length
@@ -135,7 +129,7 @@ function lineAt(placed: Placed, firstLine: number, line: number): string {
   return firstLine === 0 ? placedAt(placed) : `${placed.file.shown}:${firstLine + line - 1}:1`
 }
 
-/** Copies the parsed tree, with line numbers that refer to the file and with the original templates restored. */
+/** The tree with the lines of the file and the templates as they are written. */
 function replant(node: YamlNode, placed: Placed, firstLine: number, templates: readonly string[]): YamlNode {
   const item = ({ node: inner, span }: YamlItem): YamlItem => ({
     node: replant(inner, placed, firstLine, templates),

@@ -1,7 +1,4 @@
-/**
- * Finds privileged containers and added capabilities. `IPC_LOCK` is allowed: Vault needs it to keep memory out of swap,
- * and it gives no access to the host.
- */
+/** `IPC_LOCK` gives no access to the host: it keeps memory out of swap, which Vault needs. */
 import { noteOutsideAirflow } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
@@ -15,10 +12,7 @@ export const containerHasPrivileges: Rule = {
           yield {
             at,
             id,
-            text:
-              id === 'privileged'
-                ? 'the container runs in privileged mode'
-                : `the container is granted the ${id} capability`,
+            text: id === 'privileged' ? 'the container is privileged' : `the capability ${id} is added`,
             level: noteOutsideAirflow(service, at),
           }
   },

@@ -1,7 +1,4 @@
-/**
- * Finds images without a pinned version, except those that the project builds. Airflow and Vault images matter most,
- * because a new version migrates their data.
- */
+/** An image that the project builds itself needs no version. A new Airflow or Vault migrates its data, so these matter most. */
 import { noteInDevelopment } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
@@ -15,7 +12,7 @@ export const containerImageWithoutVersion: Rule = {
         yield {
           at,
           id,
-          text: `the image ${id} is not pinned to a version`,
+          text: `${id} has no version`,
           level: /(?:^|\/)(?:airflow|vault|openbao)(?::|$)/.test(id) ? noteInDevelopment(at) : 'note',
         }
   },

@@ -1,7 +1,4 @@
-/**
- * Finds connections and variables that are read when a DAG file is parsed. Each read costs a Vault request, unless the
- * backend has that kind of lookup disabled.
- */
+/** A connection or variable that is read while a DAG file loads costs a request each time, unless Vault is never asked for any. */
 import type { Rule } from '../rule.ts'
 import type { Use } from '../../../../sources/dags/index.ts'
 
@@ -15,10 +12,10 @@ export function dagReadsAtParseTime({ code, kind }: Pick<Rule, 'code'> & Pick<Us
       const reads = dags.uses.filter(
         (use) => use.kind === kind && use.atParseTime && (use.how === 'read' || use.isWrapped),
       )
-      // Report the calls to a wrapper function, which have the actual ids, and skip the read inside the wrapper.
+      // The calls of a wrapper have the ids, so the read inside it adds nothing.
       for (const at of reads.some(({ isWrapped }) => isWrapped) ? reads.filter(({ isOpen }) => !isOpen) : reads) {
         const what = at.id === '*' ? `a ${kind}` : `the ${kind} ${at.id}`
-        yield { at, id: at.id, level, text: `${at.by} reads ${what} every time the file is parsed` }
+        yield { at, id: at.id, level, text: `${at.by} reads ${what} each time that the file is loaded` }
       }
     },
   }

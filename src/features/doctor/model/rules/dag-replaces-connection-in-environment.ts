@@ -1,7 +1,4 @@
-/**
- * Finds DAG files that put connections, variables or secrets into the environment. Airflow checks the secrets backend
- * first, so an entry in Vault silently overrides such a value.
- */
+/** A backend is asked before the environment, so what a DAG file puts there stops working without a word. */
 import { objectOfName } from '../../../../sources/dags/index.ts'
 import { isKeyId } from '../key-ids.ts'
 import type { Rule } from '../rule.ts'
@@ -17,7 +14,7 @@ export const dagReplacesConnectionInEnvironment: Rule = {
         yield {
           at,
           id: at.id,
-          text: `the file sets ${at.id}, which Airflow ignores if the ${object.kind} ${object.id} exists in Vault`,
+          text: `the file sets ${at.id}, which a ${object.kind} ${object.id} in Vault would overrule`,
         }
     }
     for (const at of dags.leaks) {
@@ -26,8 +23,8 @@ export const dagReplacesConnectionInEnvironment: Rule = {
       yield {
         at,
         id: at.through,
-        text: `the file copies ${at.secret} into the environment variable ${at.through}, which all of its tasks and their subprocesses can read`,
-        hint: 'pass the secret only to the task that needs it, using a Jinja template in `env`',
+        text: `the file puts ${at.secret} into ${at.through}, where all its tasks and their programs see it`,
+        hint: 'give it to the one task that needs it, as Jinja in `env`',
       }
     }
   },

@@ -1,4 +1,4 @@
-/** Finds secrets that are written to the log. Airflow masks only exact matches of the secrets that it knows about. */
+/** Airflow masks only the secrets that it knows, and only as it knows them. */
 import type { Rule } from '../rule.ts'
 
 export const secretWrittenToLog: Rule = {

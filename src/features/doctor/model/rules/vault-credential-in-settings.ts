@@ -1,7 +1,4 @@
-/**
- * Finds committed Vault credentials. Searches the raw text of each setting, so that credentials in invalid JSON are
- * found too.
- */
+/** Searches the text of the settings, so that a credential is also found in those that are no valid JSON. */
 import { AGENT_TOKEN } from '../../../../airflow/index.ts'
 import { KWARGS_SETTING } from '../backends.ts'
 import { configHint } from '../managed.ts'
@@ -9,11 +6,11 @@ import { inRepository, noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 import { isLiteral, withDefaults } from '../values.ts'
 
-/** Matches a credential in the backend kwargs. `private_key` is the secret part of `gcp_keyfile_dict`. */
+/** `private_key` is the secret part of `gcp_keyfile_dict`. */
 const CREDENTIAL =
   /[{,\s]["']?(token|secret_id|password|jwt_token|radius_secret|private_key)["']?\s*:\s*["']?((?<=["'])[^"']*|[^,}\s]*)/g
 
-/** Matches a credential in Terraform or CDK code. Only string literals without interpolation count. */
+/** In Terraform and CDK code only a string is a value, and a gap in it stands for an expression. */
 const IN_CODE = /\b(token|secret_id|password|jwt_token)\\?["']?\s*[:=]\s*\\?["']([^"'\\{%]*)\\?["']/g
 
 export const vaultCredentialInSettings: Rule = {
@@ -41,7 +38,7 @@ export const vaultCredentialInSettings: Rule = {
               at,
               id,
               text: `the ${id} for Vault is committed in plaintext`,
-              hint: `revoke the credential. ${configHint(service)}`,
+              hint: `revoke it. ${configHint(service)}`,
               level: noteInSample(at),
             }
   },

@@ -1,7 +1,4 @@
-/**
- * Finds health checks that run `vault status` against a server without TLS. The command connects to
- * https://127.0.0.1:8200 by default.
- */
+/** `vault status` asks https://127.0.0.1:8200 unless it is told otherwise. */
 import { isVault } from '../backends.ts'
 import type { Rule } from '../rule.ts'
 
@@ -11,12 +8,12 @@ export const vaultHealthCheckCannotPass: Rule = {
   *check({ services, plainListeners }) {
     for (const { name, at, command, healthCheck, environment, envFiles } of services.filter(isVault)) {
       const isPlain = /^\s*$|\s-dev(?!\S)/.test(command) || plainListeners.length > 0
-      const hasAddress =
+      const isTold =
         /-address|_ADDR|\|\|/.test(healthCheck) ||
         envFiles.length > 0 ||
         environment.some((one) => /^(?:VAULT|BAO)_ADDR$/.test(one.name))
-      if (isPlain && !hasAddress && /\b(?:vault|bao) status/.test(healthCheck))
-        yield { at, id: name, text: `the health check of the service ${name} can never pass` }
+      if (isPlain && !isTold && /\b(?:vault|bao) status/.test(healthCheck))
+        yield { at, id: name, text: `the service ${name} never becomes healthy` }
     }
   },
 }
