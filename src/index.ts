@@ -1,13 +1,13 @@
 /**
- * Plenum as a library: the operations of the command line as functions that need no terminal (`features/index.ts`),
- * and the parts that these are made of.
+ * The Plenum library API: the CLI's operations as functions that need no terminal (`features/index.ts`), and the
+ * building blocks that they use.
  *
  * ```ts
  * const hub = openHub({ hub: 'hubs/trading', environment: 'prod' }, silent)
  * const plan = await planHub(hub, { observer: silent, signal: AbortSignal.timeout(60_000) })
  * ```
  *
- * `plenum/client` is the Vault client, `plenum/testing` a server for tests.
+ * `plenum/client` exports the Vault client, and `plenum/testing` exports a server for tests.
  */
 export {
   type Connection,

@@ -1,15 +1,21 @@
-/** The address is the page's state: screen, environment, filters. It never holds a value. */
+/**
+ * URLs and navigation. The URL stores the UI's state (screen, environment and filters) and never contains a secret
+ * value.
+ */
 import type { Entry } from './model/entry.ts'
 
 type Query = Readonly<Record<string, string | undefined>>
 
 export const FOLDERS = { connection: 'connections', variable: 'variables', secret: 'projects' } as const
 
-/** The single-use tokens of a link. They leave the address before the first request. */
+/** The single-use tokens from a link's fragment. They are removed from the URL before the first request. */
 const fragment = new URLSearchParams(location.hash.slice(1))
 if (location.hash.startsWith('#wrap')) history.replaceState(history.state, '', here())
 
-/** Without `env`, the token for the environment that the address names. */
+/**
+ * Returns the link's wrapping token for `env`, only once. If `env` is omitted, returns the token for the environment in
+ * the URL.
+ */
 export function takeWrapped(env?: string): string | null {
   const name = env === undefined ? 'wrap' : `wrap.${env}`
   const taken = fragment.get(name)
@@ -28,7 +34,10 @@ export function addressOf(path: string, query: Query = {}): string {
   return `/ui/${path.split('/').map(encodeURIComponent).join('/')}${search && `?${search}`}`
 }
 
-/** It names the project, because teams that are apart may each have an entry of the same id. */
+/**
+ * Returns the URL of an entry. It includes the project, because with `teams: apart` several teams may have an entry
+ * with the same id.
+ */
 export function entryAddress(env: string, { kind, id, catalog }: Entry): string {
   return addressOf(`${env}/${FOLDERS[kind]}/${id}`, {
     project: kind === 'secret' ? undefined : catalog?.project,
@@ -46,7 +55,10 @@ export function setParameter(name: string, value: string): void {
   replace(url.href)
 }
 
-/** Each history entry has its position as its state, so that a refused Back or Forward can be undone. */
+/**
+ * Each browser history entry stores its position as its state, so that Back or Forward can be undone if the user
+ * chooses to stay.
+ */
 let position: number = history.state ?? 0
 history.replaceState(position, '')
 
@@ -62,17 +74,20 @@ export function confirmDiscard(): boolean {
   return confirm('Discard your unsaved changes?')
 }
 
-/** Asks once, however many forms have unsaved changes. */
+/** Returns whether navigation may proceed. Prompts the user only once, even if several forms have unsaved changes. */
 export function mayLeave(events: readonly string[] = Object.values(LEAVE)): boolean {
   return events.every((type) => dispatchEvent(new Event(type, { cancelable: true }))) || confirmDiscard()
 }
 
-/** For code. An open dialog does not object, because submitting it is what navigates. */
+/**
+ * Navigates from code. Unsaved changes in an open dialog are ignored, because submitting the dialog is what triggers
+ * the navigation.
+ */
 export function go(address: string): void {
   if (mayLeave([LEAVE.screen])) push(address)
 }
 
-/** For links. */
+/** Navigates when the user clicks a link, after confirming that any unsaved changes may be discarded. */
 export function follow(address: string): void {
   if (mayLeave()) push(address)
 }
@@ -84,10 +99,11 @@ function push(address: string): void {
   dispatchEvent(new Event('popstate'))
 }
 
-// Back and Forward cannot be cancelled. This listener is the first, so it can hide the move from the screens and undo it.
+// Back and Forward cannot be cancelled. This listener runs first, so it can undo the navigation before any screen sees
+// it.
 addEventListener('popstate', (event) => {
   if (!event.isTrusted) return
-  // An entry without a position comes from a fragment typed into the address bar.
+  // A history entry has no position if the user created it by typing a fragment into the address bar.
   if (typeof event.state !== 'number') return history.replaceState((position += 1), '')
   if (event.state === position) return
   if (mayLeave()) position = event.state
@@ -97,7 +113,9 @@ addEventListener('popstate', (event) => {
   }
 })
 
-/** Where a sign-in leads. A link cannot make it lead out of the page. */
+/**
+ * Returns the URL to open after sign-in. It is always inside the web UI, so a crafted link cannot redirect elsewhere.
+ */
 export function destination(to: string): string {
   return to.startsWith('/ui/') && !to.startsWith('/ui/sign-in') ? to : '/ui/'
 }

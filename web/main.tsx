@@ -1,4 +1,4 @@
-/** The frame of the web UI: the header, and the screen that an address shows. */
+/** The entry point of the web UI: renders the header and the screen for the current URL. */
 import { render } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { unquote } from '../src/airflow/python-url.ts'
@@ -119,9 +119,10 @@ addEventListener('click', (event) => {
   event.preventDefault()
   follow(link.href)
 })
-// A one-time link that is pasted into this tab may differ only in its fragment.
+// A one-time link pasted into this tab may differ from the current URL only in its fragment, which does not reload the
+// page.
 addEventListener('hashchange', () => location.reload())
-// A page from the back/forward cache has missed any sign-out.
+// A page restored from the back/forward cache may have missed a sign-out, so reload it.
 addEventListener('pageshow', ({ persisted }) => persisted && location.reload())
 for (const use of ['keydown', 'pointerdown']) addEventListener(use, () => void renewSessions())
 

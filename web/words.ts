@@ -1,4 +1,4 @@
-/** How the page words times, amounts and failures. */
+/** Formats times, counts, commands and errors for the web UI. */
 import { shellQuote } from '../src/airflow/index.ts'
 import { plural } from '../src/base/text/plural.ts'
 
@@ -28,14 +28,14 @@ export function listText(names: readonly string[]): string {
 }
 
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : 'The page failed for an unknown reason.'
+  return error instanceof Error ? error.message : 'An unknown error occurred.'
 }
 
 export function applyCommand(env: string): string {
   return `plenum apply -e ${env}`
 }
 
-/** A message or hint of the command line, as a sentence. */
+/** Converts a CLI message or hint into a sentence, with a capital letter and a final period. */
 export function sentence(text: string): string {
   return text.replace(/^[a-z](?=[a-z]*\b(?![._]\w))/, (first) => first.toUpperCase()).replace(/(?<![.?])$/, '.')
 }

@@ -1,4 +1,4 @@
-/** Finds the folders that Airflow's VaultBackend reads with given keyword arguments. Pure. */
+/** Determines which Vault folders Airflow's VaultBackend reads for given keyword arguments. Pure. */
 
 export interface BackendFolder {
   readonly kind: 'connection' | 'variable'
@@ -7,7 +7,10 @@ export interface BackendFolder {
   readonly isVersioned: boolean
 }
 
-/** Applies the provider's defaults. Empty if `mount_point` is null, because each id then names its own mount. */
+/**
+ * Returns the backend's folders, with the provider's defaults applied. Returns none if `mount_point` is null, because
+ * each id then includes its own mount.
+ */
 export function backendFolders(kwargs: Readonly<Record<string, unknown>>): BackendFolder[] {
   const { mount_point: mount = 'secret', kv_engine_version: version } = kwargs
   if (typeof mount !== 'string') return []

@@ -1,6 +1,9 @@
-/** Reduces a CA file to the certificates that Airflow's pods and services get. Pure. */
+/** Extracts only the certificates from a CA file, for distribution to Airflow's pods and to services. Pure. */
 
-/** A CA file may also hold the CA's key, or comments that Helm would take for a template. */
+/**
+ * Matches one PEM certificate. Everything else in a CA file is dropped, because it may be the CA's key or comments that
+ * Helm would treat as a template.
+ */
 export const CERTIFICATE: RegExp = /-----BEGIN CERTIFICATE-----[\w\s+/=]+-----END CERTIFICATE-----/g
 
 export function certificatesIn(pem: string | undefined): string | undefined {

@@ -1,10 +1,11 @@
 /**
- * Reads and writes connections as JSON, the form that `AIRFLOW_CONN_*` variables, `--conn-json` and secrets in Vault
- * have. Reading follows `Connection.from_json` of Airflow 2.11.2 and 3.3.2: the type is normalised, a port given as
- * text becomes a number, and `extra` may be an object or its JSON text. Instead of the fields there may be a `uri`,
- * with or without a description.
+ * Parses and formats connections as JSON, the format used by `AIRFLOW_CONN_*` variables, `--conn-json` and secrets in
+ * Vault. Parsing follows `Connection.from_json` in Airflow 2.11.2 and 3.3.2: the type is normalised, a string port
+ * becomes a number, and `extra` may be an object or a JSON string. A `uri`, with an optional description, may replace
+ * the other fields.
  *
- * It is stricter than Airflow in one point: it refuses a field that must be text and is not, which Airflow passes on.
+ * The parser is stricter than Airflow in one respect: it rejects a non-string value in a string field, which Airflow
+ * passes through.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import {
@@ -21,10 +22,13 @@ import { AirflowFormatError } from './errors.ts'
 import { storedConnection } from './stored.ts'
 import { parseUnambiguousUri } from './uri.ts'
 
-/** @throws {AirflowFormatError} 'airflow-json', 'airflow-extra', or 'airflow-uri' for the URI in it. */
+/**
+ * Parses a connection from JSON.
+ * @throws {AirflowFormatError} 'airflow-json', 'airflow-extra', or 'airflow-uri' if its `uri` is invalid.
+ */
 export function parseConnectionJson(connId: string, json: Sensitive<string>): Connection {
   const record = parseJsonText(json.reveal())?.value
-  if (!isJsonObject(record)) throw refused(connId, 'is not a JSON object')
+  if (!isJsonObject(record)) throw refused(connId, 'is not a valid JSON object')
   const unknown = Object.keys(record).filter((key) => !KEYS.includes(key))
   if (unknown.length > 0) throw refused(connId, describeUnknown(unknown))
   if (!isFalsy(record['uri'])) return inUri(connId, record)
@@ -45,27 +49,27 @@ export function parseConnectionJson(connId: string, json: Sensitive<string>): Co
 const KEYS: readonly string[] = [...CONNECTION_FIELDS, 'uri']
 
 /**
- * Describes unknown keys without naming them, because such a name may be a part of a value: YAML reads `rest` in
- * `{ password: first,rest }` as a key.
+ * Describes unknown keys without showing them, because such a key may be part of a secret: YAML parses `rest` in `{
+ * password: first,rest }` as a key.
  */
 function describeUnknown(unknown: readonly string[]): string {
   const bare = (key: string): string => key.toLowerCase().replaceAll(/[\s_-]/g, '')
   const meant = KEYS.filter((key) => unknown.some((one) => bare(one) === bare(key)))
   return meant.length === 0
-    ? `has a key that is none of ${KEYS.join(', ')}`
-    : `has keys that no connection has: did you mean ${meant.join(', ')}?`
+    ? `has an unknown key (valid keys: ${KEYS.join(', ')})`
+    : `has unknown keys: did you mean ${meant.join(', ')}?`
 }
 
 function inUri(connId: string, record: JsonObject): Connection {
   const { uri = null, description: _, ...fields } = record
-  if (typeof uri !== 'string') throw refused(connId, 'has a uri that is not text')
+  if (typeof uri !== 'string') throw refused(connId, 'has a uri that is not a string')
   if (Object.values(fields).some((value) => !isFalsy(value))) {
-    throw refused(connId, 'has a uri and other fields, but Airflow accepts only one of the two')
+    throw refused(connId, 'has both a uri and other fields, but Airflow accepts only one or the other')
   }
   return { ...parseUnambiguousUri(connId, sensitive(uri)), description: textOf(connId, record, 'description') }
 }
 
-/** The connection as JSON, with the keys of `storedConnection` and without empty fields. */
+/** Formats a connection as JSON, with the keys of `storedConnection` and without empty fields. */
 export function formatConnectionJson(connection: Connection): Sensitive<string> {
   return storedConnection(connection).map((stored) => JSON.stringify(stored))
 }
@@ -74,7 +78,7 @@ function textOf(connId: string, record: JsonObject, field: (typeof CONNECTION_FI
   const value = record[field]
   if (value === undefined || value === null) return undefined
   if (typeof value === 'string') return value
-  throw refused(connId, `has a ${field} that is not text`, `write the ${field} as a string, in quotes`)
+  throw refused(connId, `has a ${field} that is not a string`, `write the ${field} as a string, in quotes`)
 }
 
 function portOf(connId: string, value: Json | undefined): number | undefined {
@@ -88,9 +92,9 @@ function extraOf(connId: string, value: Json | undefined): Sensitive<JsonObject>
   if (value === undefined || isFalsy(value)) return undefined
   const parsed = typeof value === 'string' ? parseJsonText(value)?.value : value
   if (isJsonObject(parsed)) return sensitive(parsed)
-  throw new AirflowFormatError('airflow-extra', connId, 'its extra is not a JSON object')
+  throw new AirflowFormatError('airflow-extra', connId, 'the extra is not a JSON object')
 }
 
 function refused(connId: string, what: string, hint?: string): AirflowFormatError {
-  return new AirflowFormatError('airflow-json', connId, `its JSON form ${what}`, hint)
+  return new AirflowFormatError('airflow-json', connId, `the connection JSON ${what}`, hint)
 }

@@ -1,18 +1,18 @@
 /**
- * The form of a connection by its type: which of the standard fields its hook uses and what it calls them, which keys it
- * reads from `extra`, and what is secret. It follows the providers of Airflow 3.3. Pure; this file also runs in the
- * browser.
+ * Describes the edit form for each connection type: which standard fields its hook uses and how they are labelled,
+ * which keys it reads from `extra`, and which fields are secret. Based on the providers of Airflow 3.3. Pure; this file
+ * also runs in the browser.
  */
 import { normalizeConnType } from './connection.ts'
 import { isSensitiveName } from './sensitive-names.ts'
 
 export interface FormField {
-  /** A standard field such as `host`, or one key of `extra`, which may have dots. */
+  /** A standard field such as `host`, or a single key of `extra`, which may itself contain dots. */
   readonly name: string
   readonly label: string
   readonly kind: 'text' | 'number' | 'boolean'
   readonly isSecret: boolean
-  /** Whether most connections of the type have it. */
+  /** Whether most connections of this type set the field. */
   readonly isUsual: boolean
 }
 
@@ -21,22 +21,28 @@ export interface ConnectionForm {
   readonly isKnown: boolean
   /** The standard fields that the hook uses, without `conn_type`, `description` and `extra`. */
   readonly fields: readonly FormField[]
-  /** The other standard fields. One that is set is to be shown all the same. */
+  /** The standard fields that the hook does not use. The form should still show any of them that has a value. */
   readonly hidden: readonly FormField[]
-  /** Keys of `extra` that the hook knows. There may be others. */
+  /** The keys of `extra` that the hook is known to read. The list may be incomplete. */
   readonly extra: readonly FormField[]
-  /** What `extra` is to this type. */
+  /** The label of the `extra` field for this type, such as "Headers" for HTTP. */
   readonly extraLabel: string
-  /** The key of `extra` for a private key that replaces the password. The password is then its passphrase. */
+  /**
+   * The key of `extra` that contains a private key for key-pair authentication. If that key is set, the password is its
+   * passphrase.
+   */
   readonly keyPair?: string | undefined
 }
 
 const STANDARD = { host: 'Host', port: 'Port', schema: 'Schema', login: 'Login', password: 'Password' }
 
-/** A standard field has its label here, or `false` if it is hidden. */
+/** The definition of a type's form. Each standard field maps to its label, or to `false` if it is hidden. */
 interface Written extends Partial<Record<keyof typeof STANDARD, string | false>> {
   readonly title: string
-  /** Keys with blanks between them, each followed by its signs: `!` usual, `*` secret, `#` number, `?` boolean. */
+  /**
+   * The keys of `extra`, separated by spaces. Each key may have these suffixes: `!` commonly set, `*` secret, `#`
+   * number, `?` boolean.
+   */
   readonly extra?: string
   readonly extraLabel?: string
   readonly keyPair?: string
@@ -173,10 +179,10 @@ const WRITTEN: Readonly<Record<string, Written>> = {
   },
 }
 
-/** The types that have a form of their own. */
+/** The connection types that have a dedicated form. */
 export const CONNECTION_TYPES: readonly string[] = Object.keys(WRITTEN)
 
-/** The other types for which a provider of Airflow 3.3 has a hook. */
+/** The remaining connection types that have a hook in an Airflow 3.3 provider. */
 export const OTHER_CONNECTION_TYPES: readonly string[] = `
   adb_spark adls alibaba_cloud apprise arangodb asana athena azure_batch azure_container_instance azure_container_registry
   azure_container_volume azure_cosmos azure_data_explorer azure_data_factory azure_data_lake azure_fileshare
@@ -193,7 +199,7 @@ export function hasHook(connType: string): boolean {
   return connType !== 'generic' && (CONNECTION_TYPES.includes(connType) || OTHER_CONNECTION_TYPES.includes(connType))
 }
 
-/** An unknown type has all standard fields. */
+/** Returns the form for a connection type. An unknown type gets a form with all standard fields. */
 export function formOf(connType: string): ConnectionForm {
   const type = normalizeConnType(connType)
   const known = Object.hasOwn(WRITTEN, type) ? WRITTEN[type] : undefined
@@ -219,12 +225,13 @@ export function formOf(connType: string): ConnectionForm {
 }
 
 /**
- * `keys` lead to the field: `['password']`, `['extra', 'keytab']`. A URI, an `extra` that is stored as one text and a key
- * that no connection has count as secret, because anything may stand in them.
+ * Checks whether the field at a key path, such as `['password']` or `['extra', 'keytab']`, is secret. A URI, an `extra`
+ * that is stored as one string, and unknown keys all count as secret, because they could contain anything.
  */
 export function isSecretField(connType: string, [first = '', ...below]: readonly string[]): boolean {
   if (first !== 'extra') return !['conn_type', 'description', 'host', 'port', 'schema', 'login'].includes(first)
-  // Before Airflow 2.3 the forms wrote their keys with this prefix, and many hooks still read it.
+  // Before Airflow 2.3, the connection forms stored keys with an `extra__<type>__` prefix, which many hooks still
+  // accept.
   const key = below[0]?.replace(/^extra__.+?__/, '')
   return (
     key === undefined ||

@@ -1,9 +1,9 @@
 /**
- * The type `Connection`, in which all of Plenum handles a connection of Airflow, and functions that treat JSON values
+ * The `Connection` type, which represents an Airflow connection throughout Plenum, and helpers that handle JSON values
  * as Python does.
  *
- * To code that writes a connection, an absent and an empty field mean the same (`storedConnection` leaves both out).
- * The parsers keep the difference where Airflow makes one.
+ * When a connection is written, absent and empty fields are equivalent (`storedConnection` omits both). The parsers
+ * preserve the difference wherever Airflow does.
  */
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 
@@ -11,7 +11,10 @@ export type JsonObject = Readonly<Record<string, Json>>
 
 export interface Connection {
   readonly connId: string
-  /** Normalised by the parsers. Empty when a URI has no readable scheme: Airflow then finds no hook for it. */
+  /**
+   * The connection type, as normalised by the parsers. Empty if a URI has no readable scheme, in which case Airflow
+   * finds no hook.
+   */
   readonly connType: string
   readonly description?: string | undefined
   readonly host?: string | undefined
@@ -22,7 +25,10 @@ export interface Connection {
   readonly extra?: Sensitive<JsonObject> | undefined
 }
 
-/** All keys that a stored connection may have. With any other key Airflow says that the connection isn't defined. */
+/**
+ * The only keys that a stored connection may have. Any other key makes Airflow report that the connection isn't
+ * defined.
+ */
 export const CONNECTION_FIELDS = [
   'conn_type',
   'description',
@@ -37,31 +43,37 @@ export const CONNECTION_FIELDS = [
 export type ConnectionField = (typeof CONNECTION_FIELDS)[number]
 
 /**
- * Normalises a type as Airflow does when it reads a URI or JSON. Providers up to 4.7.1 do not normalise the fields of a
- * stored secret, so that Airflow finds no hook for `postgresql`. That is why `storedConnection` writes normalised
- * types.
+ * Normalises a connection type as Airflow does when it parses a URI or JSON. `storedConnection` writes normalised
+ * types, because provider versions up to 4.7.1 do not normalise a stored secret and Airflow would find no hook for
+ * `postgresql`.
  */
 export function normalizeConnType(type: string): string {
   return type === 'postgresql' ? 'postgres' : type.replaceAll('-', '_')
 }
 
-/** Describes the normalised type without repeating what was written: it may be a secret in the wrong place. */
+/**
+ * Describes the normalised type for a message. Does not repeat the input, which could be a secret entered in the wrong
+ * field.
+ */
 export function normalizedTypeText(type: string): string {
-  return type === 'postgresql' ? 'postgres' : 'the same with "_" for each "-"'
+  return type === 'postgresql' ? 'postgres' : 'the same name with "_" instead of "-"'
 }
 
 export function isJsonObject(value: Json | undefined): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** Whether the value is false to Python (`if value:`). */
+/** Checks whether the value is falsy in Python. */
 export function isFalsy(value: Json | undefined): boolean {
   if (value === undefined || value === null) return true
   if (typeof value !== 'object') return value === 0 || value === false || value === ''
   return Object.keys(value).length === 0
 }
 
-/** Returns what `int(value)` gives in Python; undefined where it raises. Digits of other scripts are not accepted. */
+/**
+ * Returns the result of Python's `int(value)`, or undefined if Python would raise an error. Non-ASCII digits are not
+ * accepted.
+ */
 export function pythonInt(value: Json): number | undefined {
   if (typeof value === 'number') return Math.trunc(value)
   if (typeof value === 'boolean') return Number(value)
@@ -70,12 +82,15 @@ export function pythonInt(value: Json): number | undefined {
   return /^[+-]?\d+(?:_\d+)*$/.test(text) ? Number(text.replaceAll('_', '')) : undefined
 }
 
-/** Python's `value.strip()`, except for a few control characters. To Python a byte order mark is not a space. */
+/**
+ * Works like Python's `value.strip()`, except for a few control characters. As in Python, a byte order mark is not
+ * stripped.
+ */
 export function pythonStrip(text: string): string {
   return text.replaceAll(/^[^\S\uFEFF]+|[^\S\uFEFF]+$/g, '')
 }
 
-/** Returns undefined for text that is not JSON. Python's `NaN` and `Infinity` are not accepted. */
+/** Parses JSON, or returns undefined if it is invalid. Python's `NaN` and `Infinity` are not accepted. */
 export function parseJsonText(text: string): { readonly value: Json } | undefined {
   try {
     return { value: JSON.parse(text) as Json }

@@ -1,25 +1,25 @@
 /**
- * The error for a connection that cannot be read from, or written as, one of Airflow's forms (URI, JSON).
+ * The error thrown when a connection cannot be parsed from, or written in, one of Airflow's formats (URI or JSON).
  *
- * Invariant: a message names the form and the place (field, key), and never holds a piece of the text: any piece of a
- * connection URI may be part of its password. The one exception is the name of a query parameter.
+ * Invariant: a message identifies the format and the field or key, but never quotes the input, because any part of a
+ * connection URI could belong to the password. The only exception is the name of a query parameter.
  */
 
 export type AirflowFormatErrorCode =
-  /** Text that Airflow would not take for a connection URI. */
+  /** Airflow would not accept the input as a connection URI. */
   | 'airflow-uri'
-  /** Text that Airflow would not take for a connection as JSON. */
+  /** Airflow would not accept the input as a JSON connection. */
   | 'airflow-json'
   /** `extra` is not a JSON object. */
   | 'airflow-extra'
-  /** A connection that no URI can express. */
+  /** The connection cannot be represented as a URI. */
   | 'airflow-uri-inexpressible'
 
 export class AirflowFormatError extends Error {
   override readonly name = 'AirflowFormatError'
   readonly code: AirflowFormatErrorCode
   readonly connId: string
-  /** The fix, where it is more specific than the one for the code. */
+  /** A suggested fix that is more specific than the default hint for the error code. */
   readonly hint: string | undefined
 
   constructor(code: AirflowFormatErrorCode, connId: string, message: string, hint?: string) {

@@ -1,6 +1,6 @@
 /**
- * Turns a secret in Vault into the fields that Airflow gets from it, in the types of Airflow's table of connections.
- * `extra` is JSON text there, so its numbers keep their digits. Pure.
+ * Converts a Vault secret into the connection fields that Airflow reads from it, using the column types of Airflow's
+ * connection table. `extra` is a JSON string in that table, so its numbers keep all their digits. Pure.
  */
 import { exactJsonText, type Json, parseExactJson, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { isFalsy, isJsonObject, type JsonObject, parseJsonText, pythonInt, pythonStrip } from './connection.ts'
@@ -9,7 +9,7 @@ import { type ProviderGeneration, readStoredConnection } from './reading.ts'
 import { uriExtraText } from './uri.ts'
 
 export type ExportedConnection = {
-  /** Empty for a connection without a type, because Airflow's table takes no null here. */
+  /** Empty if the connection has no type, because this column is not nullable in Airflow's table. */
   readonly conn_type: string
   readonly description?: string
   readonly host?: string
@@ -20,7 +20,10 @@ export type ExportedConnection = {
   readonly extra?: string
 }
 
-/** `stored` has exact numbers. Returns the reason if there are no such fields; it holds no value. */
+/**
+ * Converts a stored secret to connection fields. `stored` must have been read with exact numbers. On failure, returns
+ * the reason, which never contains a secret value.
+ */
 export function exportedConnection(
   connId: string,
   stored: Sensitive<JsonObject>,
@@ -33,8 +36,8 @@ export function exportedConnection(
   const texts = Object.entries({ description, host, login, password: password?.reveal(), schema }).filter(
     ([, value]) => value !== undefined,
   )
-  const [odd] = texts.find(([, value]) => typeof value !== 'string') ?? []
-  if (odd !== undefined) return `its ${odd} is not a string`
+  const [nonString] = texts.find(([, value]) => typeof value !== 'string') ?? []
+  if (nonString !== undefined) return `its ${nonString} is not a string`
   const hasPort = port !== undefined && (port === 0 || !isFalsy(port))
   const number = hasPort ? pythonInt(port) : undefined
   if (hasPort && !Number.isSafeInteger(number)) return 'its port is not a number'
@@ -46,7 +49,10 @@ export function exportedConnection(
   })
 }
 
-/** The text of `extra` in a secret that Airflow can read. Undefined where parsing it has lost nothing. */
+/**
+ * Returns the exact JSON text of `extra` from a secret that Airflow can read. Returns undefined if the parsed `extra`
+ * can be used without loss.
+ */
 function exactExtra(record: JsonObject): string | undefined {
   const uri = [record['conn_uri'], record['uri']].find((one): one is string => typeof one === 'string' && one !== '')
   if (uri === undefined) return textOf(record['extra'])

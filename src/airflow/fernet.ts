@@ -1,15 +1,17 @@
 /**
- * Fernet, the encryption that Airflow uses for secrets in its own database.
+ * Implements Fernet, the encryption that Airflow uses for secrets in its own database.
  *
- *   token  base64url( 0x80 | time, 8 bytes | IV, 16 | AES-128-CBC, PKCS7 | HMAC-SHA256 over all before, 32 )
+ *   token  base64url( 0x80 | time, 8 bytes | IV, 16 | AES-128-CBC, PKCS7 | HMAC-SHA256 of the above, 32 )
  *   key    base64url( signing key, 16 bytes | encryption key, 16 )
  *
- * There may be several keys, as in `[core] fernet_key`: the first encrypts, and each is tried when decrypting.
+ * Multiple keys are supported, as in `[core] fernet_key`: the first key encrypts, and all keys are tried for
+ * decryption.
  *
- * Invariant: nothing is decrypted before its HMAC is checked, in constant time. Age is not checked: Airflow does not.
+ * Invariant: nothing is decrypted until its HMAC has been verified in constant time. As in Airflow, the age of a token
+ * is not checked.
  *
- * Left out: the empty key, with which Airflow stores clear text. Whether a value is encrypted is in the flags of its
- * row; it cannot be seen from the value.
+ * Not supported: the empty key, which makes Airflow store plaintext. Whether a value is encrypted is recorded in the
+ * flags of its database row and cannot be determined from the value itself.
  */
 import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto'
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
@@ -25,9 +27,9 @@ export class FernetError extends Error {
 }
 
 export interface FernetOptions {
-  /** Unix ms; the token holds whole seconds. */
+  /** The current time in Unix ms. The token stores it in whole seconds. */
   readonly now: number
-  /** 16 random bytes, never used before. */
+  /** The initialization vector: 16 random bytes that must never be reused. */
   readonly iv: Uint8Array
 }
 
@@ -46,17 +48,17 @@ export class Fernet {
   readonly #first: Key
   readonly #keys: readonly Key[]
 
-  /** @param keys One or more, separated by commas. */
+  /** @param keys One or more Fernet keys, separated by commas. */
   constructor(keys: Sensitive<string>) {
     const parsed = keys.reveal().split(',').map(parseKey)
     const [first] = parsed
-    if (first === undefined) throw new FernetError('airflow-fernet-key', 'there is no Fernet key')
+    if (first === undefined) throw new FernetError('airflow-fernet-key', 'no Fernet key was provided')
     this.#first = first
     this.#keys = parsed
   }
 
   encrypt(plain: Sensitive<string>, { now, iv }: FernetOptions): string {
-    if (iv.length !== 16) throw new RangeError(`a Fernet IV has 16 bytes, not ${iv.length}`)
+    if (iv.length !== 16) throw new RangeError(`a Fernet IV must be 16 bytes long, but got ${iv.length}`)
     const time = Buffer.alloc(8)
     time.writeBigUInt64BE(BigInt(Math.floor(now / 1000)))
     const cipher = createCipheriv('aes-128-cbc', this.#first.encrypt, iv)
@@ -65,18 +67,18 @@ export class Fernet {
     return toBase64Url(Buffer.concat([signed, macOf(this.#first, signed)]))
   }
 
-  /** @throws {FernetError} 'airflow-fernet-token' when no key fits, or the text was altered or is not a token. */
+  /** @throws {FernetError} 'airflow-fernet-token' if no key matches, or if the token was modified or is malformed. */
   decrypt(token: string): Sensitive<string> {
     const bytes = fromBase64Url(token)
     if (bytes === undefined || bytes.length < SHORTEST || bytes[0] !== VERSION) {
-      throw new FernetError('airflow-fernet-token', 'this is not a Fernet token; is the value encrypted at all?')
+      throw new FernetError('airflow-fernet-token', 'the value is not a Fernet token and may not be encrypted')
     }
     const signed = bytes.subarray(0, -MAC_BYTES)
     const key = this.#keys.find((candidate) => timingSafeEqual(macOf(candidate, signed), bytes.subarray(-MAC_BYTES)))
     if (key === undefined) {
       throw new FernetError(
         'airflow-fernet-token',
-        `none of the ${this.#keys.length} Fernet keys opens this token: the key is another one, or the token was altered`,
+        `cannot decrypt the token with any Fernet key (${this.#keys.length} tried): it was encrypted with a different key or has been modified`,
       )
     }
     return sensitive(open(key, signed))
@@ -89,8 +91,13 @@ function open(key: Key, signed: Buffer): string {
     const plain = Buffer.concat([decipher.update(signed.subarray(TEXT_AT)), decipher.final()])
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(plain)
   } catch (cause) {
-    // The token is signed with our key and still holds no Fernet message: whoever made it did not follow the format.
-    throw new FernetError('airflow-fernet-token', 'the Fernet token has a valid signature, but holds no text', cause)
+    // The signature is valid but the payload cannot be decoded, so the token's creator did not follow the Fernet
+    // format.
+    throw new FernetError(
+      'airflow-fernet-token',
+      'the Fernet token has a valid signature, but does not decrypt to valid text',
+      cause,
+    )
   }
 }
 
@@ -98,7 +105,10 @@ function parseKey(text: string, index: number, { length }: readonly string[]): K
   const bytes = fromBase64Url(text.trim())
   if (bytes?.length !== 32) {
     const which = length === 1 ? 'the Fernet key' : `Fernet key ${index + 1} of ${length}`
-    throw new FernetError('airflow-fernet-key', `${which} is not 32 bytes of base64url with padding (44 characters)`)
+    throw new FernetError(
+      'airflow-fernet-key',
+      `${which} is invalid: expected 32 bytes in padded base64url (44 characters)`,
+    )
   }
   return { sign: bytes.subarray(0, 16), encrypt: bytes.subarray(16) }
 }
@@ -111,7 +121,7 @@ function toBase64Url(bytes: Buffer): string {
   return bytes.toString('base64').replaceAll('+', '-').replaceAll('/', '_')
 }
 
-/** Padding is required, and both base64 alphabets are accepted, as in Python. */
+/** Decodes base64. As in Python, padding is required and both base64 alphabets are accepted. */
 function fromBase64Url(text: string): Buffer | undefined {
   if (text.length % 4 !== 0 || !/^[A-Za-z0-9_+/-]+={0,2}$/.test(text)) return undefined
   return Buffer.from(text, 'base64')

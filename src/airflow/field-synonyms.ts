@@ -1,9 +1,9 @@
-/** Which field of a connection a label or a wrong key stands for. Pure; this file also runs in the browser. */
+/** Maps form labels and mistyped keys to connection fields. Pure; this file also runs in the browser. */
 import { CONNECTION_FIELDS } from './connection.ts'
 import { formOf } from './connection-types.ts'
 import { nearestWord } from './near-ids.ts'
 
-/** Words that people use for a key of a connection, mostly from Airflow's own forms. */
+/** Common alternative names for connection fields, mostly taken from Airflow's own forms. */
 export const CONNECTION_SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['type', 'conn_type'],
   ['user', 'login'],
@@ -21,9 +21,9 @@ export function fieldMeant(key: string): string | undefined {
 }
 
 /**
- * The keys of the field that a form for this type shows under this label: `Database` is `['schema']` for Postgres and
- * `['extra', 'database']` for Snowflake. Case, spaces and punctuation do not count. A usual synonym is accepted too,
- * unless the type uses that field for something else, or is not known (`''`).
+ * Returns the key path of the field that has this label in the form for `connType`. For example, `Database` is
+ * `['schema']` for Postgres and `['extra', 'database']` for Snowflake. Case, spaces and punctuation are ignored. Common
+ * synonyms are also accepted, unless the connection type uses that field for something else or is unknown (`''`).
  */
 export function fieldLabelled(connType: string, label: string): readonly string[] | undefined {
   const { fields, hidden, extra, extraLabel, keyPair } = formOf(connType)

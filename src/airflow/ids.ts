@@ -1,30 +1,30 @@
 /**
- * Checks that connection ids and variable keys work everywhere Airflow uses them: in Vault, environment variables,
- * templates, the command line and the REST API. All of these accept `[A-Za-z0-9_.-]{1,200}`.
+ * Checks that connection IDs and variable keys work everywhere Airflow uses them: in Vault, environment variables,
+ * templates, the CLI and the REST API. All of these accept `[A-Za-z0-9_.-]{1,200}`.
  *
- * This check protects no secret: Airflow does not check the ids that tasks ask for, and an id with `..` leads out of
- * its folder in Vault. Only the Vault policy protects.
+ * This check is not a security boundary. Airflow does not validate the IDs that tasks request, and an ID that contains
+ * `..` can escape its folder in Vault. Only the Vault policy restricts access.
  */
 
 export interface IdFinding {
   readonly severity: 'error' | 'warning'
-  /** What is wrong. Messages put it after a colon. */
+  /** Describes the problem. Shown after a colon in messages. */
   readonly text: string
-  /** What to do. */
+  /** Describes how to fix the problem. */
   readonly hint: string
 }
 
 const SAFE = /^[A-Za-z0-9_.-]{1,200}$/
-const CHARACTERS = 'use letters, digits, "_", "." and "-" alone, 200 at most'
+const CHARACTERS = 'use only letters, digits, "_", "." and "-" (at most 200 characters)'
 
 export function checkConnectionId(id: string): IdFinding | undefined {
   if (id.includes('/')) {
     return error(
-      'a connection id may not hold "/": Airflow\'s command line, REST API and environment variables refuse it',
-      `${CHARACTERS}; "${id.replaceAll('/', '_')}" would do`,
+      'a connection ID must not contain "/": Airflow\'s CLI, REST API and environment variables do not accept it',
+      `${CHARACTERS}, for example "${id.replaceAll('/', '_')}"`,
     )
   }
-  return checkSegment(id, 'connection id')
+  return checkSegment(id, 'connection ID')
 }
 
 export function checkVariableKey(key: string): IdFinding | undefined {
@@ -36,15 +36,15 @@ export function checkVariableKey(key: string): IdFinding | undefined {
   return (
     broken.find((finding) => finding !== undefined) ?? {
       severity: 'warning',
-      text: `the "/" in it works only in Vault: no environment variable can have it, {{ var.value.${key} }} is a division, and with teams Airflow looks for it under another team`,
-      hint: `"${key.replaceAll('/', '_')}" would work everywhere; otherwise use var.value.get('${key}')`,
+      text: `a key that contains "/" works only in Vault: it cannot be set as an environment variable, Jinja reads {{ var.value.${key} }} as a division, and multi-team Airflow looks it up under another team`,
+      hint: `rename it to "${key.replaceAll('/', '_')}", or read it with var.value.get('${key}')`,
     }
   )
 }
 
 /**
- * The environment variable that Airflow reads when Vault has no such connection. It is in upper case, so that two ids
- * which differ only in case share it.
+ * Returns the environment variable that Airflow falls back to if the connection is not in Vault. The name is upper
+ * case, so IDs that differ only in case share the same variable.
  */
 export function connectionEnvName(id: string): string {
   return `AIRFLOW_CONN_${id.toUpperCase()}`
@@ -55,22 +55,28 @@ export function variableEnvName(key: string): string {
 }
 
 const EMPTY_SEGMENT = error(
-  'a variable key may not start or end with "/" or hold "//": the request would go to another path',
+  'a variable key must not start or end with "/" or contain "//": Airflow would request a different Vault path',
   CHARACTERS,
 )
 
 function checkSegment(text: string, what: string): IdFinding | undefined {
   if (text === '.' || text === '..')
-    return error('it is a relative path segment, which leaves its folder on the way to Vault', 'give it a name')
-  if (text === '') return error(`a ${what} may not be empty`, CHARACTERS)
+    return error(
+      '"." and ".." are relative path segments, so the lookup would go to a different Vault path',
+      'use a different name',
+    )
+  if (text === '') return error(`a ${what} must not be empty`, CHARACTERS)
   if (text.length > 200) return tooLong(what)
   if (SAFE.test(text)) return undefined
-  const odd = /[^A-Za-z0-9_.-]/u.exec(text)?.[0] ?? ''
-  return error(`a ${what} may not hold ${JSON.stringify(odd)}`, CHARACTERS)
+  const invalid = /[^A-Za-z0-9_.-]/u.exec(text)?.[0] ?? ''
+  return error(`a ${what} must not contain ${JSON.stringify(invalid)}`, CHARACTERS)
 }
 
 function tooLong(what: string): IdFinding {
-  return error(`a ${what} may not be longer than 200 characters`, 'Airflow cuts or refuses longer ones; shorten it')
+  return error(
+    `a ${what} must not be longer than 200 characters`,
+    'use a shorter name: Airflow truncates or rejects longer ones',
+  )
 }
 
 function error(text: string, hint: string): IdFinding {

@@ -1,6 +1,6 @@
 /**
- * Airflow's side of Plenum: connections and variables in each form that Airflow reads or writes (URI, JSON, stored in
- * Vault, encrypted in its database), and the settings with which Airflow finds its Vault.
+ * Airflow integration: connections and variables in every format that Airflow reads or writes (URI, JSON, stored in
+ * Vault, encrypted in its database), and the settings that connect Airflow to Vault.
  */
 export {
   CONNECTION_FIELDS,

@@ -1,8 +1,9 @@
 /**
- * What Astro, Amazon MWAA and Cloud Composer take as settings, and what they keep for themselves. It follows the vendors'
- * documentation and source code: no test runs against a service. Pure.
+ * Generates settings for Astro, Amazon MWAA and Cloud Composer, and lists the options that these services manage
+ * themselves. Based on the vendors' documentation and source code; no test runs against the real services. Pure.
  *
- * None of them gives Airflow a private file, so the keyword arguments with the secret ID are a setting themselves.
+ * None of these services provides a private file for Airflow, so the backend kwargs, including the secret ID, are
+ * passed as a setting.
  */
 import type { Sensitive } from '../base/sensitive/index.ts'
 import { certificatesIn } from './ca-text.ts'
@@ -35,7 +36,10 @@ const CA_FOLDERS: Readonly<Record<ManagedService, string>> = {
   composer: '/home/airflow/gcs/plugins',
 }
 
-/** A service runs the database and the broker, and makes the keys. Its value hides a `_cmd` or `_secret` form too. */
+/**
+ * Options that a managed service sets itself, because it runs the database and the broker and generates the keys. The
+ * service's value also overrides the `_cmd` and `_secret` variants.
+ */
 export const SERVICE_OPTIONS: ReadonlySet<string> = new Set([
   'api.secret_key',
   'api_auth.jwt_secret',
@@ -48,7 +52,7 @@ export const SERVICE_OPTIONS: ReadonlySet<string> = new Set([
   'webserver.secret_key',
 ])
 
-/** From the constraint files of MWAA's images, oldest first. */
+/** The provider version of each MWAA release, oldest first. Taken from the constraint files of MWAA's images. */
 const MWAA_PROVIDERS: readonly (readonly [airflow: string, provider: string])[] = [
   ['2.9.2', '3.7.1'],
   ['2.10.1', '3.8.0'],
@@ -60,23 +64,30 @@ const MWAA_PROVIDERS: readonly (readonly [airflow: string, provider: string])[] 
   ['3.3.1', '4.8.0'],
 ]
 
-/** The provider that MWAA installs with an Airflow. For a release without a row, the one in Airflow's own constraints. */
+/**
+ * Returns the provider version that MWAA installs with an Airflow release. For releases not in the table, falls back to
+ * Airflow's own constraints.
+ */
 export function mwaaProvider(airflow: string): string {
   return MWAA_PROVIDERS.findLast(([one]) => `${one}.`.startsWith(`${airflow}.`))?.[1] ?? shippedProvider(airflow)
 }
 
-/** The file that the vendor's command loads. @throws {AirflowSettingsError} or AirflowVersionError. */
+/**
+ * Returns the contents of the settings file for the vendor's CLI.
+ * @throws {AirflowSettingsError} or AirflowVersionError.
+ */
 export function managedSettingsText(
   service: ManagedService,
   given: SettingsOptions & KwargsOptions,
 ): Sensitive<string> {
   const options = {
     ...given,
-    // An older provider fails on the keywords of a newer one.
+    // Use the provider version that MWAA installs, because an older provider fails on kwargs meant for a newer one.
     providerVersion: service === 'mwaa' ? mwaaProvider(given.airflowVersion) : given.providerVersion,
     caCert: given.caCert && `${CA_FOLDERS[service]}/${MANAGED_CA}`,
     options: given.options?.filter(({ option }) => !SERVICE_OPTIONS.has(option)),
-    // MWAA has a default of its own in `[workers]`. Composer documents `[secrets]` alone, which tasks fall back to.
+    // Also set `[workers]`, because MWAA has its own default there. Composer documents only `[secrets]`, which tasks
+    // fall back to.
     isWorkerLocal: service !== 'composer',
   }
   return backendKwargs(options).map((text) => {
@@ -90,7 +101,10 @@ export function managedSettingsText(
   })
 }
 
-/** MWAA accepts only printable ASCII, and the Astro CLI has no escape for a quote. */
+/**
+ * Escapes non-ASCII characters and single quotes: MWAA accepts only printable ASCII, and the Astro CLI cannot escape a
+ * quote.
+ */
 function inAscii(json: string): string {
   return json.replaceAll(/[^ -~]|'/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }
@@ -101,11 +115,14 @@ const byName = (settings: readonly AirflowSetting[], separator: string): Record<
 const FORMATS: Readonly<Record<ManagedService, (settings: readonly AirflowSetting[]) => string>> = {
   astro: (settings) => settings.map((one) => `${environmentName(one)}='${one.value}'\n`).join(''),
   mwaa: (settings) => `${JSON.stringify(byName(settings, '.'), null, 2)}\n`,
-  // A file for `gcloud --flags-file`. On the command line, gcloud would split the keyword arguments at their commas.
+  // A file for `gcloud --flags-file`. If the kwargs were passed on the command line, gcloud would split them at commas.
   composer: (settings) => `${JSON.stringify({ '--update-airflow-configs': byName(settings, '-') }, null, 2)}\n`,
 }
 
-/** The file that brings the CA certificates to a service: for MWAA, lines of its startup script. */
+/**
+ * Returns the contents of the file that installs the CA certificates on a service. For MWAA, returns lines for its
+ * startup script.
+ */
 export function managedCaText(service: ManagedService, pem: string): string {
   const text = `${certificatesIn(pem) ?? ''}\n`
   return service === 'mwaa' ? `cat > ${CA_FOLDERS.mwaa}/${MANAGED_CA} <<'END-OF-CA'\n${text}END-OF-CA\n` : text

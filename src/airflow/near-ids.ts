@@ -1,12 +1,15 @@
-/** "Did you mean": the known ids and words that are near to a misspelt one. Pure; this file also runs in the browser. */
+/** Finds "did you mean" suggestions for a misspelt ID or word. Pure; this file also runs in the browser. */
 
 export interface NearId {
   readonly id: string
-  /** `case`: in upper and lower case alone. `dash`: in `-` and `_` too. `letters`: in a letter or two. */
+  /**
+   * How the suggestion differs from the input. `case`: only in letter case. `dash`: in `-` versus `_`, and possibly
+   * case. `letters`: in one or two letters.
+   */
   readonly differs: 'case' | 'dash' | 'letters'
 }
 
-/** The nearest come first. The id itself is not among them. */
+/** Returns the known IDs that are similar to `id`, closest first. `id` itself is excluded. */
 export function nearIds(id: string, known: Iterable<string>): NearId[] {
   const wanted = plain(id)
   const limit = wanted.length < 5 ? 1 : 2
@@ -21,10 +24,10 @@ export function nearIds(id: string, known: Iterable<string>): NearId[] {
     .map(({ other, distance }) => ({ id: other, differs: distance < 0 ? 'case' : distance === 0 ? 'dash' : 'letters' }))
 }
 
-/** Undefined when none is near enough to be meant. */
+/** Returns the known word that is closest to `word`, or undefined if none is close enough. */
 export function nearestWord(word: string, known: Iterable<string>): string | undefined {
   const wanted = plain(word)
-  // One slip in a short word, one more for every four letters.
+  // Allow one typo, plus one more for every four letters.
   let best = 1 + Math.floor(wanted.length / 4)
   let found: string | undefined
   for (const candidate of known) {
@@ -41,7 +44,10 @@ function plain(word: string): string {
   return word.toLowerCase().replaceAll('-', '_')
 }
 
-/** Insertions, deletions, replacements and swaps of neighbours. Anything beyond `limit` is `limit + 1`. */
+/**
+ * Counts the insertions, deletions, substitutions and adjacent swaps needed to turn `a` into `b`. The result is capped
+ * at `limit + 1`.
+ */
 function editDistance(a: string, b: string, limit: number): number {
   if (Math.abs(a.length - b.length) > limit) return limit + 1
   let beforeLast: number[] = []

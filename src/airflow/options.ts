@@ -1,7 +1,7 @@
 /**
- * Airflow's own configuration options that it marks as sensitive. It can also read these from a command (`_CMD`) or
- * from its secrets backend (`_SECRET`), so that they need not be written in clear. For any other option it silently
- * ignores both.
+ * The configuration options that Airflow marks as sensitive. To keep them out of plaintext files, Airflow can read
+ * these options from a command (`_CMD`) or from its secrets backend (`_SECRET`). It silently ignores both suffixes on
+ * all other options.
  */
 
 /** Options that are sensitive in Airflow 2.11 or 3.3, or in the Celery provider. */
@@ -27,8 +27,8 @@ export const SENSITIVE_OPTIONS: ReadonlySet<string> = new Set([
 ])
 
 /**
- * For `core.fernet_key_cmd` or `core.fernet_key_secret`, returns the option that it sets (`core.fernet_key`) and where
- * its value comes from. Undefined for anything else, also for `api_auth.jwt_secret`, which is an option itself.
+ * Given `core.fernet_key_cmd` or `core.fernet_key_secret`, returns the option that it sets (`core.fernet_key`) and the
+ * source of the value. Returns undefined for any other name, including `api_auth.jwt_secret`, which is a real option.
  */
 export function indirectOption(
   option: string,

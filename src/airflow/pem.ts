@@ -1,23 +1,28 @@
-/** Finds what copying has done to a PEM text. It checks the framing and the length, not the key itself. Pure. */
+/**
+ * Detects copy-and-paste damage in PEM data. Checks the markers and the length, but does not validate the key. Pure.
+ */
 
 export type PemDamage =
-  /** A BEGIN line without its END line, or the reverse. */
+  /** A BEGIN line has no matching END line, or vice versa. */
   | 'cut-off'
   /** Line breaks are written as `\n`. */
   | 'escaped'
-  /** Line breaks are gone or have become spaces, or there are quotes around the text. */
+  /** Line breaks were removed or replaced with spaces, or the PEM is wrapped in quotes. */
   | 'joined'
-  /** The content is not base64, or has another length than it states. */
+  /** The content is not valid base64, or its length differs from the length in its DER header. */
   | 'content'
 
 const BEGIN = /-----BEGIN ([A-Z\d ]+)-----/g
 const END = /-----END [A-Z\d ]+-----/g
-/** A marker in the middle of a line belongs to something else, such as JSON or a script. */
+/**
+ * Detects PEM data. Markers in the middle of a line are ignored, because they are part of something else, such as JSON
+ * or a script.
+ */
 const IS_PEM = /^\s*["']?-----BEGIN |\n-----BEGIN |\n-----END [A-Z\d ]+-----\s*$/
-/** These hold exactly one DER sequence. */
+/** PEM labels whose content is exactly one DER sequence. */
 const IS_DER = /^(?:CERTIFICATE|(?:RSA |EC |DSA |ENCRYPTED )?(?:PRIVATE|PUBLIC) KEY)$/
 
-/** Undefined for PEM that is intact, and for any other text. */
+/** Returns how the PEM data is damaged, or undefined if it is intact or is not PEM. */
 export function pemDamage(text: string): PemDamage | undefined {
   if (!IS_PEM.test(text)) return undefined
   // The first marker of a signed message has no END line.
@@ -38,7 +43,8 @@ export function pemDamage(text: string): PemDamage | undefined {
 
 function isWholeSequence(base64: string): boolean {
   if (!/^[A-Za-z\d+/]+={0,2}$/.test(base64)) return false
-  // `atob` also runs in the browser. It throws for wrong padding, and for a last character that makes no byte.
+  // Use `atob` because this code also runs in the browser. It throws on incorrect padding and on a leftover final
+  // character, so remove both first.
   const digitsOnly = base64.replaceAll('=', '')
   const whole = digitsOnly.length % 4 === 1 ? digitsOnly.slice(0, -1) : digitsOnly
   const bytes = Uint8Array.from(atob(whole), (byte) => byte.charCodeAt(0))

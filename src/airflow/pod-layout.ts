@@ -1,11 +1,13 @@
-/** Where Airflow's pods find what Plenum gives them, and how names and variables are written for Kubernetes. Pure. */
+/** Defines where Plenum's files are mounted in Airflow's pods, and formats names and variables for Kubernetes. Pure. */
 import { environmentName } from './render.ts'
 import type { AirflowSetting } from './settings.ts'
 
-/** Folders are mounted whole, because a `subPath` mount never sees a renewed file. */
+/**
+ * Paths inside the pods. Whole folders are mounted, because a `subPath` mount is not updated when a file is renewed.
+ */
 export const POD_FILES = {
   folder: '/var/run/plenum',
-  /** Only in the pods of a team that logs in with AppRole. */
+  /** Mounted only in the pods of a team that logs in with AppRole. */
   teamFolder: '/var/run/plenum-team',
   token: 'token',
   ca: 'ca.pem',
@@ -13,7 +15,7 @@ export const POD_FILES = {
   kwargs: 'backend_kwargs.json',
 } as const
 
-/** A name that Kubernetes accepts, from the name of a role or project. */
+/** Converts a role or project name to a valid Kubernetes object name. */
 export function objectName(name: string): string {
   return name
     .toLowerCase()
@@ -21,7 +23,9 @@ export function objectName(name: string): string {
     .replace(/-$/, '')
 }
 
-/** The items of a container's `env`. Kubernetes expands `$(NAME)` in a value, and turns `$$` into `$`. */
+/**
+ * Returns the items for a container's `env`. `$` is escaped as `$$`, because Kubernetes expands `$(NAME)` in values.
+ */
 export function envItems(settings: readonly AirflowSetting[]): { name: string; value: string }[] {
   return settings.map((one) => ({ name: environmentName(one), value: one.value.replaceAll('$', '$$$$') }))
 }

@@ -1,4 +1,4 @@
-/** Writes Airflow's settings as a pod template of the KubernetesExecutor. It holds no secret. Pure. */
+/** Renders Airflow's settings as a pod template for the KubernetesExecutor. The template contains no secrets. Pure. */
 import { envItems, objectName } from './pod-layout.ts'
 import { type AirflowSettings, shellQuote } from './settings.ts'
 
@@ -6,12 +6,15 @@ export interface PodTemplate {
   /** The name of the role in Vault. */
   readonly role: string
   readonly settings: AirflowSettings
-  /** The files that the settings need, by their absolute paths on this machine and in the pod. One Secret holds all. */
+  /**
+   * The files that the settings need, with their absolute paths on this machine and in the pod. All are stored in one
+   * Kubernetes Secret.
+   */
   readonly files: readonly { readonly source: string; readonly target: string }[]
   readonly serviceAccount: string | undefined
-  /** A token of the service account that Kubernetes does not mount by itself. */
+  /** A projected service account token to mount, if the token that Kubernetes mounts by default is not used. */
   readonly token: { readonly folder: string; readonly name: string; readonly audience: string | undefined } | undefined
-  /** The arguments of `airflow`. Undefined for a worker, which gets them from the executor. */
+  /** The arguments for the `airflow` command. Undefined for a worker, because the executor supplies them. */
   readonly command: readonly string[] | undefined
 }
 
@@ -32,7 +35,7 @@ export function renderPodTemplate({ role, settings, files, serviceAccount, token
   }
   const sources = files.map(({ source }, index) => shellQuote(`--from-file=file-${index}=${source}`))
   return [
-    '# add this to your pod template, which has the image and the other settings of Airflow',
+    '# add this to your pod template, which defines the image and the other Airflow settings',
     ...(files.length === 0 ? [] : [`# first: kubectl create secret generic ${name} ${sources.join(' ')}`]),
     'apiVersion: v1',
     'kind: Pod',

@@ -1,14 +1,14 @@
 /**
- * Parses URLs exactly as Python does (`urllib.parse` of 3.11), because Airflow reads connection URIs with it.
- * JavaScript's own `URL` class reads the same text differently: it decodes, re-encodes and refuses in other places.
+ * Parses URLs exactly like `urllib.parse` in Python 3.11, which Airflow uses for connection URIs. JavaScript's `URL`
+ * class cannot be used, because its rules for decoding, re-encoding and rejecting input differ.
  *
- * Invariant: the thrown error says which part of the URL is wrong, and repeats nothing of it.
+ * Invariant: errors state which part of the URL is invalid, but never quote the URL.
  *
- * Left out: `;` parameters and relative references.
+ * Not supported: `;` parameters and relative references.
  */
 
 export interface SplitUrl {
-  /** Lower case; empty when there is none. */
+  /** The scheme in lower case, or an empty string if there is none. */
   readonly scheme: string
   readonly netloc: string
   readonly path: string
@@ -16,16 +16,16 @@ export interface SplitUrl {
 }
 
 export interface Authority {
-  /** Not decoded; lower case up to the first `%`. */
+  /** The host name, not percent-decoded. It is lower-cased up to the first `%`. */
   readonly hostname: string
-  /** Not decoded; `undefined` without a `@`. */
+  /** The user name, not percent-decoded. Undefined if the authority has no `@`. */
   readonly username: string | undefined
-  /** Not decoded; `undefined` without a `:` before the `@`. */
+  /** The password, not percent-decoded. Undefined if there is no `:` before the `@`. */
   readonly password: string | undefined
   readonly port: number | undefined
 }
 
-/** Has only a message. `uri.ts` knows the connection, and puts the message into an error with a code. */
+/** Reports an invalid URL. `uri.ts` wraps the message in an error that adds the connection ID and an error code. */
 export class UrlSyntaxError extends Error {
   override readonly name = 'UrlSyntaxError'
 }
@@ -56,22 +56,25 @@ export function splitAuthority(netloc: string): Authority {
   }
 }
 
-/** It keeps a byte order mark, as Python does. */
+/** A UTF-8 decoder that preserves a byte order mark, as Python does. */
 const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true })
 
-/** Percent-decodes UTF-8. Invalid bytes become U+FFFD, and a `%` without two hexadecimal digits stays. */
+/**
+ * Percent-decodes UTF-8. Invalid bytes become U+FFFD, and a `%` that is not followed by two hex digits is left
+ * unchanged.
+ */
 export function unquote(text: string): string {
   return text.replaceAll(/(?:%[0-9A-Fa-f]{2})+/g, (run) =>
     UTF8.decode(Uint8Array.from(run.slice(1).split('%'), (hex) => Number.parseInt(hex, 16))),
   )
 }
 
-/** Percent-encodes all but letters, digits and `_.-~`. The text must be well-formed Unicode. */
+/** Percent-encodes everything except letters, digits and `_.-~`. The input must be well-formed Unicode. */
 export function quote(text: string): string {
   return encodeURIComponent(text).replaceAll(/[!'()*]/g, (c) => `%${c.charCodeAt(0).toString(16).toUpperCase()}`)
 }
 
-/** Reads form-encoded pairs: `+` is a space, a pair without `=` has an empty value, the last pair of a name wins. */
+/** Parses a form-encoded query. `+` is a space, a name without `=` has an empty value, and the last duplicate wins. */
 export function parseQuery(query: string): Map<string, string> {
   const pairs = query.split('&').filter((pair) => pair !== '')
   return new Map(
@@ -82,7 +85,7 @@ export function parseQuery(query: string): Map<string, string> {
   )
 }
 
-/** The text before and after the first separator; the second part is `undefined` when there is none. */
+/** Splits a string at the first separator. The second part is undefined if the separator is not found. */
 export function partition(text: string, separator: string): [string, string | undefined] {
   const at = text.indexOf(separator)
   return at === -1 ? [text, undefined] : [text.slice(0, at), text.slice(at + separator.length)]
@@ -92,7 +95,7 @@ function parsePort(port: string): number {
   const value = /^\d+$/.test(port) ? Number(port) : Number.NaN
   if (value >= 0 && value <= 65_535) return value
   throw new UrlSyntaxError(
-    'its port is not a number from 0 to 65535; a ":", "/", "?" or "#" before the host must be percent-encoded',
+    'the port is not a number from 0 to 65535; percent-encode any ":", "/", "?" or "#" that comes before the host',
   )
 }
 
@@ -108,13 +111,13 @@ function splitHostPort(text: string): { hostname: string; port: string } {
 
 function checkNetloc(netloc: string): void {
   const open = netloc.includes('[')
-  if (open !== netloc.includes(']')) throw new UrlSyntaxError('its host has one square bracket without the other')
+  if (open !== netloc.includes(']')) throw new UrlSyntaxError('the host contains an unmatched square bracket')
   if (open) checkBrackets(netloc.slice(netloc.lastIndexOf('@') + 1))
   // Characters such as U+2100 turn into `a/c` when a resolver normalises the name.
   const plain = netloc.replaceAll(/[@:#?]/g, '')
   const normal = plain.normalize('NFKC')
   if (plain !== normal && /[/?#@:]/.test(normal)) {
-    throw new UrlSyntaxError('its host has a character that Unicode normalisation turns into a separator')
+    throw new UrlSyntaxError('the host contains a character that becomes a URL delimiter after Unicode normalisation')
   }
 }
 

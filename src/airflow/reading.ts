@@ -1,17 +1,17 @@
 /**
- * Tells what Airflow would read from a secret in Vault. This reproduces both generations of Airflow's VaultBackend
- * without Python, and was checked against provider 4.7.1 on Airflow 2.11.2 and 4.8.4 on 3.3.2.
+ * Predicts what Airflow would read from a secret in Vault. This reproduces both generations of Airflow's VaultBackend
+ * without Python, and was checked against provider 4.7.1 on Airflow 2.11.2 and provider 4.8.4 on Airflow 3.3.2.
  *
- * Invariant: the reason of a `lost` secret never holds a value. It may hold the names of unknown keys.
+ * Invariant: the reason for a `lost` result never contains a value. It may contain the names of unknown keys.
  *
- * The parts of one Airflow (server model, Task SDK) read some secrets differently, and so do Airflow 2 and 3. If one of
- * them fails, the result is `lost`, because hubs get upgraded and their tasks have to work:
- * - an `extra` that is not a JSON object: Airflow 3 raises, Airflow 2 warns and returns an empty one;
- * - `team_name` as a key: the server model of Airflow 3.2 and later accepts it, everything else raises;
- * - a `conn_type` that is not text: it is passed on, or raises, and no hook is found for it;
- * - a variable whose value is not text: the backend passes it on, but JSON parsing and the Execution API fail.
+ * Some secrets are read differently by Airflow's server model and its Task SDK, or by Airflow 2 and 3. If any of them
+ * fails, the result is `lost`, because a hub's tasks must keep working after an upgrade:
+ * - `extra` is not a JSON object: Airflow 3 raises, while Airflow 2 warns and returns an empty object.
+ * - There is a `team_name` key: only the server model of Airflow 3.2 and later accepts it.
+ * - `conn_type` is not a string: Airflow raises or passes it on, and no hook is found for it.
+ * - A variable's value is not a string: the backend passes it on, but JSON parsing and the Execution API fail.
  *
- * A connection without a type is not `lost`: Airflow up to 3.3.2 reads it.
+ * A connection without a type is not `lost`, because Airflow up to 3.3.2 reads it.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import {
@@ -30,12 +30,12 @@ import { hasSpilledPassword } from './spilled-password.ts'
 import { parseConnectionUri } from './uri.ts'
 
 /**
- * How a version of the provider turns a stored secret into a connection. `constructor`: up to 4.7.1 it calls
- * `Connection(conn_id, **secret)`. `json`: from 4.7.2 on it calls `from_json`.
+ * How a provider version converts a stored secret into a connection. `constructor`: versions up to 4.7.1 call
+ * `Connection(conn_id, **secret)`. `json`: 4.7.2 and later call `from_json`.
  */
 export type ProviderGeneration = 'constructor' | 'json'
 
-/** Like `Connection`, but a field may hold any JSON: Airflow passes most stored values on without checking them. */
+/** Like `Connection`, but fields can contain any JSON, because Airflow does not validate most stored values. */
 export interface ReadConnection {
   readonly connId: string
   readonly connType?: Json | undefined
@@ -44,7 +44,7 @@ export interface ReadConnection {
   readonly login?: Json | undefined
   readonly password?: Sensitive<string> | undefined
   readonly schema?: Json | undefined
-  /** With `constructor` a port that is text stays text, which some drivers refuse. */
+  /** With the `constructor` generation, a port stored as a string stays a string, which some drivers reject. */
   readonly port?: Json | undefined
   readonly extra?: Sensitive<JsonObject> | undefined
 }
@@ -69,19 +69,19 @@ export function readStoredConnection(
 export function readStoredVariable(data: Sensitive<JsonObject>): AirflowReading {
   const value = data.reveal()['value']
   if (typeof value === 'string') return { kind: 'variable', value: sensitive(value) }
-  if (value === undefined || value === null) return lost('it has no "value"')
-  return lost('its "value" is not text')
+  if (value === undefined || value === null) return lost('the "value" field is missing')
+  return lost('the "value" field is not a string')
 }
 
 /** Airflow ignores all other keys of a secret that has a `conn_uri`. */
 function readUri(connId: string, uri: Json | undefined, generation: ProviderGeneration): AirflowReading {
-  if (typeof uri !== 'string') return lost('its "conn_uri" is not text')
+  if (typeof uri !== 'string') return lost('the "conn_uri" field is not a string')
   const text = generation === 'json' ? pythonStrip(uri) : uri
   if (generation === 'constructor' || !text.startsWith('{')) return parseUri(connId, text)
   const record = parseJsonText(text)?.value
   return isJsonObject(record)
     ? readRecord(connId, record, 'json')
-    : lost('its "conn_uri" starts like JSON, but is not valid JSON')
+    : lost('the "conn_uri" field starts with "{" but is not valid JSON')
 }
 
 function parseUri(connId: string, text: string): AirflowReading {
@@ -90,32 +90,34 @@ function parseUri(connId: string, text: string): AirflowReading {
     return hasSpilledPassword(text) ? lost(SPILLED_PASSWORD) : { kind: 'connection', connection }
   } catch (error) {
     if (error instanceof AirflowFormatError)
-      return lost(error.code === 'airflow-uri' ? 'its URI cannot be read' : NO_OBJECT)
+      return lost(error.code === 'airflow-uri' ? 'the URI is invalid' : NO_OBJECT)
     throw error
   }
 }
 
-const SPILLED_PASSWORD = 'its URI has an unencoded "@" after a "?", "/" or "#", so the password is cut off'
-const NO_OBJECT = 'its "extra" is not a JSON object'
+const SPILLED_PASSWORD = 'the URI contains an unencoded "@" after a "?", "/" or "#", so the password is truncated'
+const NO_OBJECT = 'the "extra" field is not a JSON object'
 const KNOWN: ReadonlySet<string> = new Set([...CONNECTION_FIELDS, 'uri'])
 
 function readRecord(connId: string, record: JsonObject, generation: ProviderGeneration): AirflowReading {
   const unknown = Object.keys(record).filter((key) => !KNOWN.has(key))
   if (unknown.length > 0) {
-    return lost(`it has the key ${unknown.map((key) => JSON.stringify(key)).join(', ')}, which no connection has`)
+    return lost(
+      `it contains keys that are not connection fields: ${unknown.map((key) => JSON.stringify(key)).join(', ')}`,
+    )
   }
   const { uri, description } = record
   if (uri === undefined || uri === null) return readFields(connId, record, generation)
-  if (mixesUri(record, generation)) return lost('it has a "uri" and other fields, which cannot be mixed')
+  if (mixesUri(record, generation)) return lost('the "uri" field cannot be combined with other fields')
   if (isFalsy(uri) && (generation === 'constructor' || uri === '')) return readFields(connId, record, generation)
-  const reading = typeof uri === 'string' ? parseUri(connId, uri) : lost('its "uri" is not text')
+  const reading = typeof uri === 'string' ? parseUri(connId, uri) : lost('the "uri" field is not a string')
   if (reading.kind !== 'connection') return reading
   return { kind: 'connection', connection: { ...reading.connection, description: given(description) } }
 }
 
 /**
- * Whether there are other fields besides a `uri`, which Airflow refuses. The constructor looks at their values. The
- * Task SDK looks at their keys, but `from_json` has removed some empty fields before.
+ * Checks whether `uri` is combined with other fields, which Airflow rejects. The constructor checks for non-empty
+ * values. The Task SDK checks for the presence of keys, after `from_json` has removed some empty fields.
  */
 function mixesUri({ uri, ...fields }: JsonObject, generation: ProviderGeneration): boolean {
   if (generation === 'constructor') {
@@ -128,9 +130,9 @@ function mixesUri({ uri, ...fields }: JsonObject, generation: ProviderGeneration
 
 function readFields(connId: string, record: JsonObject, generation: ProviderGeneration): AirflowReading {
   const { conn_type, description, host, login, password, schema } = record
-  if (!isFalsy(conn_type) && typeof conn_type !== 'string') return lost('its "conn_type" is not text')
-  // The model encrypts the password, which has to be text for that.
-  if (!isFalsy(password) && typeof password !== 'string') return lost('its "password" is not text')
+  if (!isFalsy(conn_type) && typeof conn_type !== 'string') return lost('the "conn_type" field is not a string')
+  // Airflow's model encrypts the password, so it must be a string.
+  if (!isFalsy(password) && typeof password !== 'string') return lost('the "password" field is not a string')
   const extra = readExtra(record['extra'])
   if (extra === undefined) return lost(NO_OBJECT)
   const typed = generation === 'json' ? readTyped(record) : { connType: given(conn_type), port: given(record['port']) }
@@ -150,17 +152,17 @@ function readFields(connId: string, record: JsonObject, generation: ProviderGene
   }
 }
 
-/** Returns the fields that `from_json` converts, or the reason why it raises. */
+/** Returns the fields that `from_json` converts, or the reason why it would raise an exception. */
 function readTyped({ conn_type, port }: JsonObject): Pick<ReadConnection, 'connType' | 'port'> | string {
   const number = port === undefined || isFalsy(port) ? 'none' : pythonInt(port)
-  if (number === undefined) return 'its "port" is not a number'
+  if (number === undefined) return 'the "port" field is not a number'
   return {
     connType: typeof conn_type === 'string' && conn_type !== '' ? normalizeConnType(conn_type) : undefined,
     port: number === 'none' ? undefined : number,
   }
 }
 
-/** Returns undefined for a value that is neither an object nor the JSON text of one. */
+/** Parses `extra`. Returns undefined if the value is neither an object nor a string that contains a JSON object. */
 function readExtra(value: Json | undefined): JsonObject | 'none' | undefined {
   if (value === undefined || isFalsy(value)) return 'none'
   const parsed = typeof value === 'string' ? parseJsonText(value)?.value : value

@@ -1,9 +1,9 @@
 /**
- * Writes Airflow's settings as text: as a file of environment variables, for airflow.cfg, as JSON, or for a compose
- * file. They hold no secret.
+ * Renders Airflow's settings as an env file, for airflow.cfg, as JSON, or for a Compose file. The settings contain no
+ * secrets.
  *
- * Any value is possible, because each form escapes it: shell quotes for `set -a; . file`, `%%` for `%` in airflow.cfg,
- * `$$` for `$` in Compose.
+ * Any value is allowed, because each format escapes it: shell quotes for `set -a; . file`, `%%` for `%` in airflow.cfg,
+ * and `$$` for `$` in Compose.
  */
 import { type AirflowSetting, type AirflowSettings, shellQuote } from './settings.ts'
 import { shellWords } from './shell-words.ts'
@@ -32,31 +32,31 @@ const RENDERERS: Readonly<Record<SettingsFormat, (settings: readonly AirflowSett
     lines(JSON.stringify(Object.fromEntries(settings.map((one) => [environmentName(one), one.value])), null, 2)),
 }
 
-/** The file that settings in the `env` format read the backend's keyword arguments from, if they name one. */
+/** Returns the path of the backend kwargs file that settings in the `env` format refer to, if any. */
 export function kwargsFileOf(text: string): string | undefined {
   const [, quoted = ''] = /^AIRFLOW__SECRETS__BACKEND_KWARGS_CMD=(.*)$/m.exec(text) ?? []
   const [program, file] = shellWords(shellWords(quoted)?.[0] ?? '') ?? []
   return program === 'cat' ? file : undefined
 }
 
-/** How to run a container of Airflow so that it finds its Vault. */
+/** The settings that an Airflow container needs to connect to Vault. */
 export interface ComposeService {
   readonly settings: AirflowSettings
-  /** The id of the user who owns the files that the container reads. `unknown` if they are on another machine. */
+  /** The UID of the owner of the files that the container reads. `unknown` if the files are on another machine. */
   readonly user: number | 'unknown' | undefined
-  /** Absolute paths of files and folders. The container gets each one at the same path. */
+  /** Absolute paths of the files and folders to mount. Each is mounted at the same path in the container. */
   readonly mounts: readonly string[]
-  /** The name by which the container reaches its host, if it has to. */
+  /** The name that the container uses to reach the host machine, if it needs to. */
   readonly host: string | undefined
-  /** Whether the container uses the network of its host, because its Vault listens on loopback alone. */
+  /** Whether the container uses the host network, which is required when Vault listens only on loopback. */
   readonly sharesNetwork: boolean
-  /** Which services these lines are for. Default: all of Airflow. */
+  /** Describes the services that the output is for. Default: all Airflow services. */
   readonly purpose?: string | undefined
-  /** The arguments of `airflow`. Default: the service keeps its own. */
+  /** The arguments for the `airflow` command. By default, the service's command is not overridden. */
   readonly command?: readonly string[] | undefined
 }
 
-const ASK_FOR_USER = '${AIRFLOW_UID:?set it to the owner of the credentials}'
+const ASK_FOR_USER = '${AIRFLOW_UID:?set it to the UID of the user who owns the credential files}'
 
 /** Returns the lines to add to a service in a compose file. */
 export function renderComposeService(service: ComposeService): string {
@@ -81,7 +81,7 @@ export function renderComposeService(service: ComposeService): string {
   )
 }
 
-/** The environment variable for this setting. */
+/** Returns the name of the environment variable for a setting. */
 export function environmentName({ section, key }: AirflowSetting): string {
   return `AIRFLOW__${section.toUpperCase()}__${key.toUpperCase()}`
 }

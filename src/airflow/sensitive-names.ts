@@ -1,8 +1,9 @@
 /**
- * Recognises the names that Airflow itself treats as names of secrets. In its logs and UI Airflow masks the values of
- * `extra` keys and variables whose name has such a part. The list is that of Airflow 3.3.2; 2.11.2 has a shorter one.
+ * Recognises the names that Airflow itself treats as sensitive. In its logs and UI, Airflow masks the values of
+ * variables and `extra` keys whose name contains one of these keywords. The list comes from Airflow 3.3.2; 2.11.2 has
+ * fewer keywords.
  *
- * This does not find every secret: a password under another name stays unnoticed.
+ * This does not find every secret: a password stored under any other name is not detected.
  */
 
 const PARTS = [
@@ -29,7 +30,7 @@ const PARTS = [
   'webhook_url',
 ] as const
 
-/** The minor release of Airflow 3 that added a part. */
+/** The minor release of Airflow 3 that added each keyword. */
 const ADDED: Readonly<Record<string, number>> = {
   access_key: 2,
   connection_string: 2,
@@ -40,14 +41,20 @@ const ADDED: Readonly<Record<string, number>> = {
   webhook_url: 3,
 }
 
-/** Whether this release masks the name. `added` are the words of `[core] sensitive_var_conn_names`. */
+/**
+ * Checks whether an Airflow release masks this name. `added` lists the extra keywords from `[core]
+ * sensitive_var_conn_names`.
+ */
 export function isMaskedBy(release: string, name: string, added: readonly string[]): boolean {
   const [major = 0, minor = 0] = release.split('.').map(Number)
   const parts = PARTS.filter((part) => major > 3 || (ADDED[part] ?? 0) <= (major === 3 ? minor : 0))
   return hasPart(name, [...parts, ...added])
 }
 
-/** Case does not matter, and any punctuation counts as `_`: `X-API-Key` contains `api_key`. */
+/**
+ * Checks whether the name contains a sensitive keyword. Case is ignored and punctuation is treated as `_`, so
+ * `X-API-Key` matches `api_key`.
+ */
 export function isSensitiveName(name: string): boolean {
   return hasPart(name, PARTS)
 }

@@ -1,94 +1,100 @@
 /**
- * Makes the settings with which Airflow finds its Vault: the `[secrets]` section, and the kwargs file that it points
- * to, with the keyword arguments of Airflow's VaultBackend.
+ * Generates the settings that connect Airflow to Vault: the `[secrets]` section, and the kwargs file that it points to,
+ * which contains the keyword arguments for Airflow's VaultBackend.
  *
- * Invariant: the settings hold no secret. `role_id` and `secret_id` are only in the kwargs file (mode 0600). Airflow
- * reads that file by running a command, `[secrets] backend_kwargs_cmd`, which it does from 2.6.2 on. Airflow splits the
- * command as a shell would, and runs it without one. If the output is not valid JSON, Airflow only logs a warning and
- * builds the backend without arguments. So the file is always generated here, never written by hand.
+ * Invariant: the settings contain no secrets. `role_id` and `secret_id` appear only in the kwargs file (mode 0600).
+ * Airflow 2.6.2 and later read that file by running `[secrets] backend_kwargs_cmd`. Airflow splits the command using
+ * shell rules, but runs it without a shell. If the output is not valid JSON, Airflow only logs a warning and creates
+ * the backend without arguments, so the file is always generated here instead of being written by hand.
  *
- * Where Airflow logs in with the identity that its platform gives it, there is no secret. The keyword arguments then
- * stand in the settings themselves, so that nothing else has to be brought to Airflow's machines.
+ * If Airflow logs in with an identity provided by its platform, the kwargs contain no secret. They are then inlined in
+ * the settings, so no file has to be copied to Airflow's machines.
  *
- * The `[secrets]` section serves all processes: in Airflow 2 each of them uses it, and tasks of Airflow 3 do so when
+ * The `[secrets]` section applies to all processes. Every Airflow 2 process uses it, and Airflow 3 tasks use it when
  * `[workers] secrets_backend` is not set (checked in 3.3.2).
  *
- * All providers from 2.0.0 on know the keywords used here, or pass them on to hvac, Python's client for Vault
- * (`namespace`, `verify`, `cert`). The exceptions are those for a JWT, which the check of plenum.yaml keeps from older
- * providers, and `use_team_secrets_path`, which only those providers get that know it. The namespace has to be among the
- * keywords, because hvac does not read VAULT_NAMESPACE.
+ * Provider 2.0.0 and later either support the kwargs used here or pass them on to hvac, the Python client for Vault
+ * (`namespace`, `verify`, `cert`). There are two exceptions: the JWT kwargs, which plenum.yaml validation rejects for
+ * older providers, and `use_team_secrets_path`, which is set only for providers that support it. The namespace must be
+ * passed as a kwarg, because hvac does not read VAULT_NAMESPACE.
  */
 import { shellQuote } from '../base/text/shell-quote.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { isAtLeast, parseVersion, takesPathLists, versionWarnings } from './versions.ts'
 import { isLoopbackHost } from '../base/text/loopback.ts'
 
-/** Where Airflow finds its Vault, and its secrets there. */
+/** How Airflow connects to Vault, and where its secrets are stored. */
 export interface BackendOptions {
-  /** `3.3` or `3.3.2` */
+  /** For example `3.3` or `3.3.2`. */
   readonly airflowVersion: string
   /** Version of apache-airflow-providers-hashicorp. */
   readonly providerVersion: string
-  /** `https://vault.example.com:8200` */
+  /** Vault's URL, such as `https://vault.example.com:8200`. */
   readonly address: string
-  /** KV version 2, without slashes around it and without `data/`. */
+  /** The path of the KV v2 mount, without leading or trailing slashes and without `data/`. */
   readonly mount: string
-  /** One folder, or several in the order in which they are asked. */
+  /** The folder that contains connections, or several folders in lookup order. */
   readonly connectionsPath: string | readonly string[]
   readonly variablesPath: string | readonly string[]
-  /** Where the auth method is mounted below `auth/`. */
+  /** The mount path of the auth method, relative to `auth/`. */
   readonly authMount: string
-  /** The login without a credential. Default: with AppRole. */
+  /** The platform identity to log in with instead of stored credentials. By default, Airflow logs in with AppRole. */
   readonly platform?: PlatformIdentity | undefined
   readonly namespace?: string | undefined
-  /** Path of a PEM file. Default: the certificates that Python knows. */
+  /** The path of a PEM file with CA certificates. Default: the CAs that Python trusts. */
   readonly caCert?: string | undefined
-  /** Path of one PEM file that holds Airflow's own certificate and its key. */
+  /** The path of a single PEM file that contains Airflow's client certificate and its key. */
   readonly clientCert?: string | undefined
-  /** Accepts any certificate, and so trusts any server that answers at the address. */
+  /** Disables certificate verification, so that any server that responds at the address is trusted. */
   readonly skipVerify?: boolean | undefined
-  /** The folder in Vault with Airflow's configuration options. Default: none are in Vault. */
+  /** The Vault folder that contains Airflow's configuration options. By default, no options are read from Vault. */
   readonly configPath?: string | undefined
 }
 
-/** A login with the token that Airflow's platform keeps in a file. */
+/** A login that uses a token file provided by the platform that Airflow runs on. */
 export interface PlatformIdentity {
   readonly kind: 'kubernetes' | 'jwt'
   /** The name of the role in Vault. */
   readonly role: string
-  /** Absolute path of the file, as Airflow's processes see it. */
+  /** The absolute path of the token file, as seen by Airflow's processes. */
   readonly tokenFile: string
 }
 
-/** One of Airflow's own configuration options, with its value in Vault. */
+/** An Airflow configuration option whose value is stored in Vault. */
 export interface VaultOption {
-  /** `core.fernet_key` */
+  /** The option's name, such as `core.fernet_key`. */
   readonly option: string
-  /** Below `configPath`. */
+  /** The path of the secret, relative to `configPath`. */
   readonly key: string
 }
 
 export interface SettingsOptions extends BackendOptions {
   readonly options?: readonly VaultOption[] | undefined
-  /** Absolute path of the JSON file with the whole kwargs, as Airflow's processes see it. */
+  /** The absolute path of the JSON kwargs file, as seen by Airflow's processes. */
   readonly kwargsFile: string
-  /** Also sets the backend of tasks on Airflow 3, so that none from a common airflow.cfg counts. Default false. */
+  /**
+   * On Airflow 3, also sets the `[workers]` backend, which overrides any value from a shared airflow.cfg. Default
+   * false.
+   */
   readonly isWorkerLocal?: boolean | undefined
-  /** The port of `plenum agent` on 127.0.0.1. Airflow then reads there, with no credential and no file. */
+  /**
+   * The port of `plenum agent` on 127.0.0.1. If set, Airflow reads secrets through the agent and needs no credentials
+   * or files.
+   */
   readonly agentPort?: number | undefined
   readonly page?: PageOptions | undefined
 }
 
-/** For the plugin in python/airflow-plugin. */
+/** Settings for the page that the plugin in python/airflow-plugin adds to Airflow's UI. */
 export interface PageOptions {
-  /** The name in Vault of the page's own role. */
+  /** The name of the Vault role that the plugin's page logs in with. */
   readonly role: string
   readonly uiUrl: string | undefined
-  /** The hub's name and layout, which the plugin gets as they are. */
+  /** The hub's name and layout, passed to the plugin unchanged. */
   readonly hub: Kwargs
 }
 
-/** The page's AppRole credentials. The plugin finds the file in the folder of the kwargs file. */
+/** The file with the AppRole credentials of the plugin's page. The plugin looks for it next to the kwargs file. */
 export const PAGE_LOGIN_FILE = 'page_login.json'
 
 export interface KwargsOptions extends BackendOptions {
@@ -110,7 +116,7 @@ export interface AirflowSettings {
 export class AirflowSettingsError extends Error {
   override readonly name = 'AirflowSettingsError'
   readonly code = 'airflow-settings'
-  /** The option: `mount`, `kwargsFile`, ... */
+  /** The name of the invalid option, such as `mount` or `kwargsFile`. */
   readonly option: string
 
   constructor(option: string, message: string) {
@@ -122,7 +128,7 @@ export class AirflowSettingsError extends Error {
 /** The value of `[secrets] backend`. */
 export const BACKEND = 'airflow.providers.hashicorp.secrets.vault.VaultBackend'
 
-/** The variables that choose Airflow's secrets backend. */
+/** Matches the environment variables that configure Airflow's secrets backend. */
 export const BACKEND_VARIABLE: RegExp = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND(?:_KWARGS)?(?:_CMD|_SECRET)?$/
 
 /** @throws {AirflowSettingsError} or AirflowVersionError. */
@@ -158,8 +164,9 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
 }
 
 /**
- * The plugin takes Vault's address and certificates from the backend's keyword arguments. It gets its own where those may
- * lead to an agent, which reads with Airflow's role: a pod with a platform login may have one as a sidecar.
+ * Returns the plugin's settings. The plugin normally takes Vault's address and certificates from the backend kwargs. It
+ * gets separate kwargs if the backend may point to an agent, because an agent reads with Airflow's role. This includes
+ * pods with a platform login, which may run an agent as a sidecar.
  */
 function pageSettings(options: SettingsOptions, { role, uiUrl, hub }: PageOptions): AirflowSetting[] {
   const { platform, agentPort, kwargsFile } = options
@@ -174,7 +181,10 @@ function pageSettings(options: SettingsOptions, { role, uiUrl, hub }: PageOption
   ]
 }
 
-/** The settings with these keyword arguments in them. With a secret among those, they must not be stored or shown. */
+/**
+ * Returns the settings with the kwargs inlined. If the kwargs contain a secret, the result must not be stored or
+ * displayed.
+ */
 export function withInlineKwargs({ settings, warnings }: AirflowSettings, kwargs: Kwargs): AirflowSettings {
   const inline = (one: AirflowSetting): AirflowSetting =>
     /backend_kwargs(?:_cmd)?$/.test(one.key)
@@ -183,24 +193,24 @@ export function withInlineKwargs({ settings, warnings }: AirflowSettings, kwargs
   return { settings: settings.map(inline), warnings }
 }
 
-/** The text of the kwargs file. @throws {AirflowSettingsError} or AirflowVersionError. */
+/** Returns the contents of the kwargs file. @throws {AirflowSettingsError} or AirflowVersionError. */
 export function backendKwargs(options: KwargsOptions): Sensitive<string> {
   checkOptions(options)
   const { roleId, secretId } = options
-  if (roleId === '') throw new AirflowSettingsError('roleId', 'the role_id of Airflow is empty')
+  if (roleId === '') throw new AirflowSettingsError('roleId', "Airflow's role_id is empty")
   const kwargs = kwargsWith({ auth_type: 'approle', role_id: roleId }, options)
   return secretId.map((clear) => {
-    if (clear === '') throw new AirflowSettingsError('secretId', 'the secret_id of Airflow is empty')
+    if (clear === '') throw new AirflowSettingsError('secretId', "Airflow's secret_id is empty")
     return fileText({ ...kwargs, secret_id: clear })
   })
 }
 
-/** The text of the kwargs file of an Airflow that logs in without a credential. */
+/** Returns the contents of the kwargs file for logging in with a platform identity. */
 export function platformKwargsText(options: BackendOptions, platform: PlatformIdentity): string {
   return fileText(platformKwargs(options, platform))
 }
 
-/** The text of the kwargs file of an Airflow that reads a token from `tokenFile`. */
+/** Returns the contents of the kwargs file for using the Vault token in `tokenFile`. */
 export function tokenKwargsText(options: BackendOptions, tokenFile: string): string {
   checkOptions(options)
   checkFile('tokenFile', tokenFile)
@@ -218,7 +228,7 @@ function platformKwargs(options: BackendOptions, { kind, role, tokenFile }: Plat
   )
 }
 
-/** The provider insists on a token, which the agent ignores. */
+/** A dummy token. The provider requires a token, but the agent ignores it. */
 export const AGENT_TOKEN = 'ignored-by-plenum-agent'
 
 function agentKwargs(options: BackendOptions, port: number): Kwargs {
@@ -235,7 +245,10 @@ function fileText(kwargs: Kwargs): string {
   return `${JSON.stringify(kwargs, null, 2)}\n`
 }
 
-/** JSON without what Airflow replaces in a setting (`$NAME`, and `%` in airflow.cfg), or Helm in values (`{{`). */
+/**
+ * Serializes the kwargs as one line of JSON. Escapes the characters that Airflow (`$NAME`, and `%` in airflow.cfg) or
+ * Helm (`{{`) would interpolate.
+ */
 function inOneLine(kwargs: Kwargs): string {
   return JSON.stringify(kwargs)
     .replaceAll('$', String.raw`\u0024`)
@@ -243,7 +256,7 @@ function inOneLine(kwargs: Kwargs): string {
     .replaceAll(/(?<=\{)\{/g, String.raw`\u007b`)
 }
 
-/** `login` has the `auth_type` and what it needs. */
+/** Builds the backend kwargs. `login` contains `auth_type` and the arguments for that auth method. */
 function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
   const { address, mount, connectionsPath, variablesPath, authMount, namespace, caCert } = options
   const { configPath = null, clientCert, skipVerify = false } = options
@@ -254,10 +267,10 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
     kv_engine_version: 2,
     connections_path: oneOrList(connectionsPath),
     variables_path: oneOrList(variablesPath),
-    // `null` when no configuration options are in Vault. Without this key Airflow would look there for each `*_secret`
-    // option.
+    // `null` if no configuration options are stored in Vault. If the key were omitted, Airflow would query Vault for
+    // every `*_secret` option.
     config_path: configPath,
-    // The default of each auth method is the mount of its own name.
+    // By default, the provider expects each auth method to be mounted under its own name.
     ...(authMount === login['auth_type'] ? {} : { auth_mount_point: authMount }),
     ...(namespace === undefined || namespace === '' ? {} : { namespace }),
     ...(skipVerify ? { verify: false } : caCert === undefined ? {} : { verify: caCert }),
@@ -265,7 +278,8 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
     ...((skipVerify || caCert !== undefined) && ownSessionHidesVerify(options.providerVersion)
       ? { session: null }
       : {}),
-    // With `[core] multi_team` the provider would look for a team's secrets below a folder of the team's name.
+    // Otherwise, with `[core] multi_team`, the provider would look for a team's secrets in a subfolder named after the
+    // team.
     ...(isAtLeast(parseVersion(options.providerVersion, 'provider'), [4, 6, 0])
       ? { use_team_secrets_path: false }
       : {}),
@@ -273,8 +287,8 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
 }
 
 /**
- * These providers give hvac a session of their own, whose `verify` replaces both the keyword and VAULT_CACERT. They make
- * none if the keywords have the key `session`.
+ * Checks whether this provider version passes its own session to hvac. That session's `verify` overrides both the
+ * `verify` kwarg and VAULT_CACERT. The provider skips creating it if the kwargs contain a `session` key.
  */
 function ownSessionHidesVerify(providerVersion: string): boolean {
   const provider = parseVersion(providerVersion, 'provider')
@@ -299,7 +313,7 @@ function checkOptions(options: BackendOptions): void {
     if (paths.length > 1 && !takesPathLists(options.providerVersion))
       throw new AirflowSettingsError(
         name,
-        `provider ${options.providerVersion} takes one folder as ${name}, not a list`,
+        `provider ${options.providerVersion} accepts only one folder for ${name}, not a list`,
       )
   }
   if (caCert !== undefined) checkFile('caCert', caCert)
@@ -310,21 +324,21 @@ function checkFile(name: 'kwargsFile' | 'caCert' | 'clientCert' | 'tokenFile', p
   if (!path.startsWith('/'))
     throw new AirflowSettingsError(
       name,
-      `${name} must be an absolute path: Airflow's processes start in folders of their own`,
+      `${name} must be an absolute path, because Airflow's processes run in different working directories`,
     )
-  if (/\p{Cc}/u.test(path)) throw new AirflowSettingsError(name, `${name} may hold no control character`)
+  if (/\p{Cc}/u.test(path)) throw new AirflowSettingsError(name, `${name} must not contain control characters`)
 }
 
-/** Refuses a path with `data/` in front, because hvac adds that itself. */
+/** Validates a Vault path. Secret folders must not start with `data/`, because hvac adds that prefix itself. */
 function checkPath(name: string, path: string): void {
   const segments = path.split('/')
-  const odd = segments.some(
+  const isInvalid = segments.some(
     (segment) => segment === '' || segment === '.' || segment === '..' || /[\p{Cc}?#%]/u.test(segment),
   )
-  if (odd)
+  if (isInvalid)
     throw new AirflowSettingsError(
       name,
-      `${name} ${JSON.stringify(path)} must be names joined by "/", without one at either end`,
+      `invalid ${name} ${JSON.stringify(path)}: expected names separated by "/", with no leading or trailing "/"`,
     )
   if ((name === 'connectionsPath' || name === 'variablesPath') && segments[0] === 'data') {
     throw new AirflowSettingsError(
@@ -337,13 +351,10 @@ function checkPath(name: string, path: string): void {
 function parseAddress(address: string): URL {
   const url = URL.canParse(address) ? new URL(address) : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol)) {
-    throw new AirflowSettingsError('address', 'the address of Vault must be a http or https URL')
+    throw new AirflowSettingsError('address', 'the Vault address must be an http or https URL')
   }
   if (url.username !== '' || url.password !== '' || url.search !== '' || url.hash !== '') {
-    throw new AirflowSettingsError(
-      'address',
-      'the address of Vault must be a plain URL, without login, query and fragment',
-    )
+    throw new AirflowSettingsError('address', 'the Vault address must not contain credentials, a query or a fragment')
   }
   return url
 }
@@ -356,7 +367,9 @@ export function readsKwargsCommand(airflowVersion: string): boolean {
 function ignoredWarnings({ airflowVersion, platform }: SettingsOptions): string[] {
   return platform !== undefined || readsKwargsCommand(airflowVersion)
     ? []
-    : [`Airflow ${airflowVersion} does not read backend_kwargs_cmd: put the text of its file into backend_kwargs`]
+    : [
+        `Airflow ${airflowVersion} does not support backend_kwargs_cmd: set backend_kwargs to the contents of the kwargs file instead`,
+      ]
 }
 
 export function transportWarnings(address: string): string[] {
@@ -364,6 +377,6 @@ export function transportWarnings(address: string): string[] {
   return protocol === 'https:' || isLoopbackHost(hostname)
     ? []
     : [
-        `Airflow would send its credentials to ${host} and get its secrets from there in clear: give Vault a certificate and use https`,
+        `Airflow would exchange credentials and secrets with ${host} in plaintext: configure a TLS certificate for Vault and use https`,
       ]
 }

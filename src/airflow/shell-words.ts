@@ -1,9 +1,9 @@
 /**
- * Splits a command line into words like `shlex.split` of Python, because Airflow runs its `_CMD` settings that way,
- * without a shell. Quotes and backslashes have their usual meaning; variables, patterns and pipes have none.
+ * Splits a command line into words like Python's `shlex.split`, which is how Airflow parses its `_CMD` settings before
+ * running them without a shell. Quotes and backslashes are interpreted; variables, globs and pipes are not.
  */
 
-/** Undefined if a quote is not closed, or a backslash is at the end. */
+/** Splits a command line into words. Returns undefined if it has an unclosed quote or ends with a backslash. */
 export function shellWords(text: string): readonly string[] | undefined {
   const words: string[] = []
   let rest = text.trimStart()

@@ -1,15 +1,15 @@
 /**
- * Tells which version of the HashiCorp provider is in the container image of an Airflow release. It is the one in the
- * constraint file of that release, which pins the provider that was the newest when the file was made. Pure.
+ * Determines which version of the HashiCorp provider ships in the container image of an Airflow release. The version is
+ * pinned by the release's constraint file, which uses the latest provider at the time the file was created. Pure.
  *
- * The table comes from release dates on PyPI: it has the provider that was the newest three days before each Airflow.
- * The constraint files of 2.8.1 and 2.9.2 agree with it. There is a row where the minor version of the provider
- * changes, and where a release reads secrets differently.
+ * The table is derived from PyPI release dates: it lists the latest provider as of three days before each Airflow
+ * release. The constraint files of 2.8.1 and 2.9.2 agree with it. It has a row for each change in the provider's minor
+ * version, and for each release that reads secrets differently.
  */
 import { isAtLeast, parseVersion } from './versions.ts'
 
 const FROM: readonly (readonly [airflow: string, provider: string])[] = [
-  // The first of these releases had provider 1.0, which Plenum does not support.
+  // The earliest 2.0 releases shipped provider 1.0, which Plenum does not support.
   ['2.0.0', '2.0.0'],
   ['2.1.4', '2.1.0'],
   ['2.3.0', '2.2.0'],
@@ -39,7 +39,7 @@ const FROM: readonly (readonly [airflow: string, provider: string])[] = [
 ]
 
 /**
- * Returns the version of the provider that an Airflow comes with. A version such as `2.9` stands for its newest
+ * Returns the provider version that ships with an Airflow release. A version such as `2.9` means its latest patch
  * release.
  * @throws {AirflowVersionError}
  */

@@ -1,14 +1,14 @@
 /**
- * Recognises a connection URI whose password has an unencoded `?`, `/` or `#`. Pure.
+ * Detects connection URIs whose password contains an unencoded `?`, `/` or `#`. Pure.
  *
- * Airflow ends the authority at the first of these. Usually the start of the password is then an invalid port, but in
- * `user:12?rest@host` and `user:p@ss/rest@host` it is a valid port or host. Airflow accepts such a URI, and the rest of
- * the password becomes the schema or a key of `extra`, which are not treated as secrets. The sign is an `@` behind the
- * authority.
+ * Airflow ends the URI's authority at the first of these characters. Usually the start of the password is then parsed
+ * as an invalid port, but in `user:12?rest@host` and `user:p@ss/rest@host` it forms a valid port or host. Airflow
+ * accepts such a URI, and the rest of the password ends up in the schema or in an `extra` key, neither of which is
+ * treated as a secret. An `@` after the authority indicates this problem.
  */
 import { partition } from './python-url.ts'
 
-/** Parameters whose values are documents or URLs, with any character in them. */
+/** Query parameters whose values are documents or URLs, and so can contain any character. */
 const TAKES_ANYTHING = /^\w*(?:ur[il]|proxy|endpoint|dsn|extra_*|dict|json)$/i
 /** Parameters whose values may look like `name@example.com`. */
 const TAKES_AT_SIGN = /^(?:[a-z]+(?:_[a-z]+)+|\w*(?:mail|user|username|login|account|principal|sender|from|password))$/

@@ -1,15 +1,18 @@
 /**
- * The form in which Plenum writes connections and variables to Vault, so that Airflow can read them.
+ * The format in which Plenum stores connections and variables in Vault so that Airflow can read them.
  *
  *   connection  {"conn_type": "...", "host": "...", "port": 5432, "extra": {...}, ...}   only the eight fields
- *   variable    {"value": "..."}                                                        always text
+ *   variable    {"value": "..."}                                                        always a string
  *
- * Every provider reads these in the same way, except for a port of 0: from 4.7.2 on it counts as no port.
+ * All provider versions read this format the same way, except that 4.7.2 and later treat port 0 as no port.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { type Connection, type ConnectionField, type JsonObject, normalizeConnType } from './connection.ts'
 
-/** Empty fields are left out: an absent field and an empty one mean the same to every hook. */
+/**
+ * Converts a connection to its stored format. Empty fields are omitted, because hooks treat missing and empty fields
+ * the same.
+ */
 export function storedConnection(connection: Connection): Sensitive<JsonObject> {
   const { connType, description, host, login, password, schema, port, extra } = connection
   const fields: Record<ConnectionField, Json | undefined> = {
@@ -29,7 +32,7 @@ export function storedVariable(value: Sensitive<string>): Sensitive<JsonObject> 
   return value.map((clear) => ({ value: clear }))
 }
 
-/** Whether the field has a value. A port of 0 is one. */
+/** Checks whether a field is non-empty. Port 0 counts as a value. */
 function isFilled(field: [string, Json | undefined]): field is [string, Json] {
   const [, value] = field
   if (value === undefined || value === null || value === '') return false

@@ -1,50 +1,50 @@
-/** How a process of Airflow is started so that it runs the code of one team alone. Pure. */
+/** Builds the command and settings for an Airflow process that runs only one team's code. Pure. */
 import { type AirflowSetting, AirflowSettingsError } from './settings.ts'
 import { isAtLeast, parseVersion } from './versions.ts'
 
 export type ProcessKind = 'worker' | 'dag-processor' | 'triggerer'
 
 export interface TeamProcess {
-  /** The arguments of `airflow`. */
+  /** The arguments for the `airflow` command. */
   readonly command: readonly string[]
   readonly settings: readonly AirflowSetting[]
-  /** What has to be true elsewhere, so that the team's code comes to this process. */
+  /** Describes the additional setup required to route the team's code to this process. */
   readonly needs: string
 }
 
-/** @throws {AirflowSettingsError} if this Airflow has one such process for all teams. */
+/** @throws {AirflowSettingsError} if this Airflow version cannot run a separate process of this kind for each team. */
 export function teamProcess(kind: ProcessKind, team: string, airflowVersion: string): TeamProcess {
   const version = parseVersion(airflowVersion, 'airflow')
   if (kind === 'worker')
     return {
       command: ['celery', 'worker', '--queues', team],
       settings: [],
-      needs: `the team's tasks need queue="${team}"`,
+      needs: `the team's tasks must set queue="${team}"`,
     }
   if (kind === 'dag-processor') {
     if (isAtLeast(version, [3, 0, 0]))
       return {
         command: [kind, '--bundle-name', team],
         settings: [],
-        needs: `the team's DAGs need a bundle called ${team}`,
+        needs: `the team's DAGs must be in a bundle named ${team}`,
       }
     return {
-      // This is the folder of Airflow's image. Unlike other commands, this one does not replace the word DAGS_FOLDER.
+      // Use the DAG folder of Airflow's image. Unlike other commands, `dag-processor` does not expand DAGS_FOLDER.
       command: [kind, '--subdir', `/opt/airflow/dags/${team}`],
       settings: [{ section: 'scheduler', key: 'standalone_dag_processor', value: 'True' }],
       needs:
-        "the team's DAGs need to be in that folder, and the scheduler needs [scheduler] standalone_dag_processor too",
+        "the team's DAGs must be in the --subdir folder, and the scheduler must also set [scheduler] standalone_dag_processor",
     }
   }
   if (!isAtLeast(version, [3, 2, 0])) {
     throw new AirflowSettingsError(
       'airflowVersion',
-      `in Airflow ${airflowVersion} each triggerer runs the deferred tasks of all teams: give it the central settings, and share what those tasks need. Airflow 3.2 can have one for each team`,
+      `a separate triggerer per team requires Airflow 3.2. In Airflow ${airflowVersion}, each triggerer runs the deferred tasks of all teams: give it the central settings, and share the entries that those tasks need`,
     )
   }
   return {
     command: [kind, '--queues', team],
     settings: [{ section: 'triggerer', key: 'queues_enabled', value: 'True' }],
-    needs: "the team's workers need [triggerer] queues_enabled too",
+    needs: "the team's workers must also set [triggerer] queues_enabled",
   }
 }

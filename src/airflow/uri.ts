@@ -1,12 +1,13 @@
 /**
- * Reads and writes connections as URIs, as Airflow does (checked against 2.11.2 and 3.3.2).
+ * Parses and formats connection URIs the way Airflow does (checked against 2.11.2 and 3.3.2).
  *
- * A URI says less than a connection: it has no description, does not distinguish `-` from `_` in the type, and every
- * value of a plain query is text. So Plenum stores fields, and reads URIs because people have them.
+ * A URI cannot represent everything in a connection: it has no description, it does not distinguish `-` from `_` in the
+ * type, and all plain query values are strings. Plenum therefore stores individual fields, and parses URIs only because
+ * users already have them.
  *
- * Reading follows Airflow 2 and the Task SDK of Airflow 3, which tasks use. The server side of Airflow 3 (the metadata
- * model, at least in 3.3.2) differs in one point: it parses query values that are JSON (`?port=1`, `?flag=true`).
- * `formatConnectionUri` writes nothing that the two would read differently.
+ * Parsing follows Airflow 2 and the Airflow 3 Task SDK, which tasks use. Airflow 3's server-side metadata model (at
+ * least in 3.3.2) differs in one way: it parses query values that are valid JSON (`?port=1`, `?flag=true`).
+ * `formatConnectionUri` never produces a URI that the two would read differently.
  */
 import { sensitive, type Sensitive } from '../base/sensitive/index.ts'
 import { type Connection, isJsonObject, type JsonObject, normalizeConnType, parseJsonText } from './connection.ts'
@@ -23,7 +24,7 @@ import {
 } from './python-url.ts'
 import { hasSpilledPassword } from './spilled-password.ts'
 
-/** The query parameter that holds `extra` as JSON; with it every other parameter is ignored. */
+/** The query parameter that contains `extra` as JSON. If it is present, all other parameters are ignored. */
 const EXTRA = '__extra__'
 
 /** @throws {AirflowFormatError} 'airflow-uri' or 'airflow-extra'. */
@@ -32,14 +33,14 @@ export function parseConnectionUri(connId: string, uri: Sensitive<string>): Conn
     return parse(connId, uri.reveal())
   } catch (error) {
     if (error instanceof UrlSyntaxError)
-      throw new AirflowFormatError('airflow-uri', connId, `the URI cannot be read: ${error.message}`)
+      throw new AirflowFormatError('airflow-uri', connId, `invalid URI: ${error.message}`)
     throw error
   }
 }
 
 /**
- * Like `parseConnectionUri`, but also refuses a URI that Airflow accepts with a part of its password in another field.
- * For every URI whose fields may be shown or stored.
+ * Like `parseConnectionUri`, but also rejects a URI if Airflow would parse part of its password into another field. Use
+ * this whenever the parsed fields may be displayed or stored.
  * @throws {AirflowFormatError}
  */
 export function parseUnambiguousUri(connId: string, uri: Sensitive<string>): Connection {
@@ -48,7 +49,7 @@ export function parseUnambiguousUri(connId: string, uri: Sensitive<string>): Con
   throw new AirflowFormatError(
     'airflow-uri',
     connId,
-    'the URI has an "@" after a "?", "/" or "#", so Airflow would read a part of the password as the host, schema or extra',
+    'the URI contains an "@" after a "?", "/" or "#", so Airflow would read part of the password as the host, schema or extra',
     'percent-encode the password ("?" is %3F, "/" is %2F, "#" is %23), and write any "@" after the host as %40',
   )
 }
@@ -56,13 +57,13 @@ export function parseUnambiguousUri(connId: string, uri: Sensitive<string>): Con
 function parse(connId: string, text: string): Connection {
   if (text === '') throw new UrlSyntaxError('it is empty')
   const marks = text.split('://').length - 1
-  if (marks > 2) throw urlInQuery(connId, text) ?? new UrlSyntaxError('it has "://" more than twice')
+  if (marks > 2) throw urlInQuery(connId, text) ?? new UrlSyntaxError('it contains "://" more than twice')
   const { scheme } = splitUrl(text)
-  // Airflow removes the scheme everywhere in the text. If the host has a protocol too, the rest begins with that
+  // Airflow removes every occurrence of the scheme. If the host has its own protocol, the remainder starts with that
   // protocol.
   const below = text.replaceAll(`${scheme}://`, marks === 2 ? '' : '//')
   if (marks === 2 && /[@:]/.test(partition(below, '://')[0])) {
-    throw urlInQuery(connId, text) ?? new UrlSyntaxError('it has an "@" or ":" before its second "://"')
+    throw urlInQuery(connId, text) ?? new UrlSyntaxError('it contains an "@" or ":" before the second "://"')
   }
   const url = splitUrl(below)
   const { username, password, port, hostname } = splitAuthority(url.netloc)
@@ -72,7 +73,7 @@ function parse(connId: string, text: string): Connection {
     connType: normalizeConnType(scheme),
     host: marks === 2 && host !== '' && url.scheme !== '' ? `${url.scheme}://${host}` : host,
     login: username === undefined ? undefined : unquote(username),
-    // An empty password counts as none, as in Airflow's model. Its Task SDK keeps the empty text.
+    // Treat an empty password as no password, as Airflow's model does. The Task SDK keeps the empty string.
     password: password === undefined || password === '' ? undefined : sensitive(unquote(password)),
     schema: unquote(url.path.replace(/^./su, '')),
     port,
@@ -80,31 +81,37 @@ function parse(connId: string, text: string): Connection {
   }
 }
 
-/** Airflow takes every `://` for a scheme, also that of `?endpoint_url=http://minio:9000`. */
+/**
+ * Returns an error if the query contains an unencoded `://`. Airflow treats every `://` as a scheme separator, even in
+ * `?endpoint_url=http://minio:9000`.
+ */
 function urlInQuery(connId: string, text: string): AirflowFormatError | undefined {
   const query = /\?(.*)/s.exec(text)?.[1] ?? ''
   const parameter = query.split('&').find((one) => one.includes('://'))
   if (parameter === undefined) return undefined
   const name = /^([\w.-]{1,64})=/.exec(parameter)?.[1]
-  // Before an `@`, the `?` may belong to a password, and the name with it.
+  // If an `@` follows, the `?` and the parameter name may be part of a password, so the name may not be safe to show.
   const isSafe = name !== undefined && (!query.includes('@') || /url|uri|endpoint|proxy|__extra__/i.test(name))
-  const what = isSafe ? `the query parameter ${name}` : 'the text after its "?"'
+  const what = isSafe ? `the query parameter ${name}` : 'the part after "?"'
   return new AirflowFormatError(
     'airflow-uri',
     connId,
-    `the URI cannot be read: ${what} contains an unencoded "://"`,
+    `invalid URI: ${what} contains an unencoded "://"`,
     `percent-encode ${isSafe ? `the value of ${name}` : 'it'}: "://" becomes %3A%2F%2F`,
   )
 }
 
-/** Returns the JSON text in the parameter `__extra__` of a URI; the last one if there are several. */
+/** Returns the JSON string in a URI's `__extra__` parameter. If the parameter is repeated, the last value wins. */
 export function uriExtraText(uri: string): string | undefined {
   const query = /\?([^#]*)/.exec(uri)?.[1]
   const text = query === undefined ? undefined : new URLSearchParams(query).getAll('__extra__').at(-1)
   return text === '' ? undefined : text
 }
 
-/** A host with a `/` in it (a path, an inner URL) keeps its case, because Airflow takes it from the text as written. */
+/**
+ * Returns the decoded host. A host that contains `/` (a path or a nested URL) keeps its case, because Airflow takes it
+ * from the raw URI.
+ */
 function hostOf({ netloc }: SplitUrl, hostname: string): string {
   const host = unquote(hostname)
   if (!host.includes('/')) return host
@@ -119,24 +126,28 @@ function extraOf(connId: string, query: string): Sensitive<JsonObject> | undefin
   if (json === '') return undefined
   const value = parseJsonText(json)?.value
   if (isJsonObject(value)) return sensitive(value)
-  throw new AirflowFormatError('airflow-extra', connId, `the URI's ${EXTRA} does not hold a JSON object`)
+  throw new AirflowFormatError('airflow-extra', connId, `the ${EXTRA} parameter of the URI is not a JSON object`)
 }
 
 /**
- * Returns a URI that every Airflow reads back as this connection, except for its description and for empty fields.
+ * Returns a URI that every Airflow version parses back into this connection, apart from the description and empty
+ * fields.
  *
- * @throws {AirflowFormatError} 'airflow-uri-inexpressible' for a type that is no URI scheme, and for half a surrogate
- * pair.
+ * @throws {AirflowFormatError} 'airflow-uri-inexpressible' if the type is not a valid URI scheme, or a field contains
+ * an unpaired surrogate.
  */
 export function formatConnectionUri(connection: Connection): Sensitive<string> {
   const { connId, connType, host = '', login, password, schema = '', port, extra } = connection
   const scheme = normalizeConnType(connType).replaceAll('_', '-')
   if (!/^[a-z][a-z0-9+.-]*$/.test(scheme)) {
-    throw inexpressible(connId, `its type ${JSON.stringify(connType)} is no URI scheme; use the JSON form`)
+    throw inexpressible(
+      connId,
+      `the type ${JSON.stringify(connType)} is not a valid URI scheme; use the JSON format instead`,
+    )
   }
   const encode = (text: string): string => {
     if (text.isWellFormed()) return quote(text)
-    throw inexpressible(connId, 'a field holds half a surrogate pair; use the JSON form')
+    throw inexpressible(connId, 'a field contains an unpaired Unicode surrogate; use the JSON format instead')
   }
   const secret = password === undefined ? '' : `:${encode(password.reveal())}`
   const user = `${encode(login ?? '')}${secret}`
@@ -154,8 +165,8 @@ function keepCase(quoted: string): string {
 }
 
 /**
- * Writes `extra` as a plain query if every value is text that no Airflow reads as anything else. Otherwise writes it as
- * JSON in one parameter.
+ * Formats `extra` as plain query parameters if all values are strings that no Airflow version would parse as another
+ * type. Otherwise formats it as JSON in a single parameter.
  */
 function formatExtra(extra: JsonObject): string {
   const entries = Object.entries(extra)
@@ -172,5 +183,5 @@ function isPlainText(value: unknown): value is string {
 }
 
 function inexpressible(connId: string, message: string): AirflowFormatError {
-  return new AirflowFormatError('airflow-uri-inexpressible', connId, `it cannot be written as a URI: ${message}`)
+  return new AirflowFormatError('airflow-uri-inexpressible', connId, `cannot be written as a URI: ${message}`)
 }

@@ -1,8 +1,8 @@
 /**
- * Checks values whose format is known: key files, PEM, the Fernet key and `conn_type`. It accepts whatever Airflow 2.11
- * and 3.3 and their providers accept. Pure.
+ * Validates values that have a known format: key files, PEM data, the Fernet key and `conn_type`. Accepts everything
+ * that Airflow 2.11 and 3.3 and their providers accept. Pure.
  *
- * Invariant: no text repeats any part of a value.
+ * Invariant: messages never include any part of a value.
  */
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { isFalsy, isJsonObject, type JsonObject, normalizeConnType, parseJsonText } from './connection.ts'
@@ -11,31 +11,31 @@ import { type PemDamage, pemDamage } from './pem.ts'
 import type { ReadConnection } from './reading.ts'
 
 export interface FormatProblem {
-  /** The keys that lead to the field: `['extra', 'keyfile_dict']`. */
+  /** The key path of the field, such as `['extra', 'keyfile_dict']`. */
   readonly keys: readonly string[]
-  /** `error`: the value cannot work. `warning`: that depends on the program that reads it. */
+  /** `error` if the value cannot work. `warning` if it may work, depending on the program that reads it. */
   readonly severity: 'error' | 'warning'
-  /** Follows the name of the field. */
+  /** Describes the problem. Shown directly after the field name. */
   readonly text: string
   readonly hint: string
 }
 
 type Problem = Omit<FormatProblem, 'keys'>
 
-const WHOLE_FILE = 'store the whole file, unchanged: with `plenum set --from-file`, or { file: PATH } in plenum.yaml'
+const WHOLE_FILE = 'store the whole file unchanged, using `plenum set --from-file` or { file: PATH } in plenum.yaml'
 
 const PEM_TEXTS: Readonly<Record<PemDamage, string>> = {
-  'cut-off': 'is PEM that is cut off: a BEGIN or END line is missing',
-  escaped: String.raw`is PEM with \n in place of its line breaks`,
-  joined: 'is PEM whose BEGIN and END markers are not on lines of their own',
-  content: 'is PEM whose content is incomplete or damaged',
+  'cut-off': 'contains truncated PEM data: a BEGIN or END line is missing',
+  escaped: String.raw`contains PEM data with a literal \n instead of line breaks`,
+  joined: 'contains PEM data whose BEGIN and END markers are not on separate lines',
+  content: 'contains incomplete or corrupted PEM data',
 }
 
-/** How the reader of a field treats a kind of damage, where that is known. */
+/** How the library that parses a field handles each kind of PEM damage, if known. */
 type PemReader = Partial<Record<PemDamage, Problem['severity'] | 'accepted'>>
-/** paramiko and OpenSSH. */
+/** How paramiko and OpenSSH handle damaged PEM. */
 const SSH: PemReader = { escaped: 'error', joined: 'error' }
-/** Python's `cryptography`, which ignores whitespace. */
+/** How Python's `cryptography` package handles damaged PEM. It ignores whitespace. */
 const CRYPTOGRAPHY: PemReader = { escaped: 'error', joined: 'accepted' }
 
 const PEM_READERS: ReadonlyMap<string, PemReader> = new Map([
@@ -56,16 +56,17 @@ export function connectionProblems({ connType, password, extra }: ReadConnection
   ]
 }
 
-/** For a field of which only the value tells the format. */
+/** Validates a field whose format can only be inferred from its value. */
 export function valueProblems(keys: readonly string[], value: Sensitive<Json>): FormatProblem[] {
   return problemsIn(keys, value.reveal())
 }
 
-/** `[core] fernet_key`: one key, or several with commas between them. */
+/** Validates `[core] fernet_key`, which contains one or more comma-separated keys. */
 export function fernetKeyProblems(keys: readonly string[], value: Sensitive<Json>): FormatProblem[] {
   const text = value.reveal()
-  const hint = 'a Fernet key is 32 bytes in base64 (44 characters): `openssl rand -base64 32` makes one'
-  if (text === '') return at(keys, { severity: 'warning', text: 'is empty, so Airflow encrypts nothing', hint })
+  const hint = 'generate a Fernet key with `openssl rand -base64 32` (32 bytes in base64, 44 characters)'
+  if (text === '')
+    return at(keys, { severity: 'warning', text: 'is empty, so Airflow does not encrypt anything', hint })
   const parts = typeof text === 'string' ? text.split(',') : ['']
   const bad = parts.findIndex((part) => fernetKeyIn(part) === undefined)
   if (bad === -1) return []
@@ -73,34 +74,44 @@ export function fernetKeyProblems(keys: readonly string[], value: Sensitive<Json
   return at(keys, { severity: 'error', text: `is not a valid Fernet key${which}`, hint })
 }
 
-/** Whether `after` lacks a key that Airflow could have encrypted with while it had `before`. */
+/** Checks whether a Fernet key in `before` is missing from `after`. Airflow may have encrypted data with that key. */
 export function dropsFernetKey(before: Sensitive<string>, after: Sensitive<string>): boolean {
   const kept = after.reveal().split(',').map(fernetKeyIn)
   const old = before.reveal().split(',').map(fernetKeyIn)
   return old.some((key) => key !== undefined && !kept.includes(key))
 }
 
-/** Python's decoder takes both base64 alphabets, skips other characters, and stops at the padding. */
+/**
+ * Decodes a Fernet key like Python, which accepts both base64 alphabets, skips other characters and stops at the
+ * padding.
+ */
 function fernetKeyIn(text: string): string | undefined {
   const key = /^[\w+/-]{43}=/.exec(text.replaceAll(/[^\w+/=-]/g, ''))?.[0]
   return key && atob(key.replaceAll('-', '+').replaceAll('_', '/'))
 }
 
-/** Airflow looks the hook up by the exact text. A custom provider may have capitals, so only known types count. */
+/**
+ * Reports a `conn_type` with upper-case letters, because Airflow's hook lookup is case-sensitive. Only known types are
+ * reported, since a custom provider may use upper case.
+ */
 function typeProblem(type: string): Problem | undefined {
   const known = normalizeConnType(type.toLowerCase())
   if (type === type.toLowerCase() || !hasHook(known)) return undefined
-  return { severity: 'error', text: 'has capital letters, so Airflow finds no hook for it', hint: `write ${known}` }
+  return {
+    severity: 'error',
+    text: 'contains upper-case letters, so Airflow cannot find a hook for it',
+    hint: `change it to ${known}`,
+  }
 }
 
 function extraProblems(type: string, key: string, value: Json): FormatProblem[] {
   const keys = ['extra', key]
-  // Before Airflow 2.3 the forms wrote their keys with this prefix, and many hooks still read it.
+  // Before Airflow 2.3, connection forms added this prefix to their keys, and many hooks still read it.
   const name = key.replace(/^extra__.+?__/, '')
   if (isFalsy(value)) return []
   if (name === 'keyfile_dict' || name === 'service_account_json') return keyFileProblems(keys, value)
   if (typeof value !== 'string') return problemsIn(keys, value)
-  // This one is a path or the content of the file.
+  // `credential_config_file` can be either a path or the contents of the file.
   if (name === 'credential_config_file' && value.trimStart().startsWith('{') && parseJsonText(value) === undefined)
     return at(keys, NOT_JSON)
   if (name === 'key_json' && type === 'azure') return at(keys, parseJsonText(value) === undefined ? NOT_JSON : AS_TEXT)
@@ -110,7 +121,7 @@ function extraProblems(type: string, key: string, value: Json): FormatProblem[] 
 
 const NOT_JSON: Problem = {
   severity: 'error',
-  text: 'is not a JSON object: the key file is cut off or was changed',
+  text: 'is not a JSON object: the key file is truncated or was modified',
   hint: WHOLE_FILE,
 }
 
@@ -123,13 +134,16 @@ const AS_TEXT: Problem = {
 function keyFileProblems(keys: readonly string[], value: Json): FormatProblem[] {
   const file = typeof value === 'string' ? parseJsonText(value)?.value : value
   if (!isJsonObject(file)) return at(keys, NOT_JSON)
-  // Only a warning, because gcloud also takes the credentials of a user from this field.
+  // This is only a warning, because gcloud also accepts user credentials in this field.
   if (typeof file['private_key'] !== 'string')
     return at(keys, { severity: 'warning', text: 'is a key file without a private_key', hint: WHOLE_FILE })
   return privateKeyProblems(keys, file)
 }
 
-/** Google's hook turns `\n` into line breaks itself. */
+/**
+ * Validates the private key in a key file. A literal `\n` is allowed, because Google's hook converts it to a line
+ * break.
+ */
 function privateKeyProblems(keys: readonly string[], { private_key: key }: JsonObject): FormatProblem[] {
   if (typeof key !== 'string') return []
   return at([...keys, 'private_key'], pemProblem(key.replaceAll(String.raw`\n`, '\n'), CRYPTOGRAPHY))
@@ -141,7 +155,7 @@ function problemsIn(keys: readonly string[], value: Json): FormatProblem[] {
       ? privateKeyProblems(keys, value)
       : Object.entries(value).flatMap(([key, inner]) => problemsIn([...keys, key], inner))
   if (typeof value !== 'string') return []
-  // Other JSON is left alone: a text may also be a template, or a dict of Python.
+  // Only key files are checked for valid JSON. Other JSON-like strings may be templates or Python dicts.
   const isKeyFile = value.trim() === '{' || /^\s*\{\s*"type":\s*"service_account"/.test(value)
   if (!isKeyFile) return at(keys, pemProblem(value, {}))
   const file = parseJsonText(value)?.value

@@ -1,7 +1,7 @@
 /**
- * Versions of Airflow and of its HashiCorp provider, and what depends on them.
+ * Parses the versions of Airflow and its HashiCorp provider, and describes version-dependent behaviour.
  *
- * A version without its last part (`3.3`, `4.8`) stands for the newest release of that line.
+ * A version without a patch number (`3.3`, `4.8`) means the latest patch release.
  */
 import type { ProviderGeneration } from './reading.ts'
 
@@ -17,15 +17,15 @@ export class AirflowVersionError extends Error {
   }
 }
 
-/** Major, minor, patch; the patch of a whole line is infinite. */
+/** The major, minor and patch numbers. The patch is `Infinity` if the version has no patch number. */
 export type Version = readonly [number, number, number]
 
 export interface Provider {
   readonly version: string
   readonly generation: ProviderGeneration
-  /** HTTP requests of the first look-up of a backend instance that logs in with AppRole. */
+  /** The number of HTTP requests for the first lookup by a backend instance that logs in with AppRole. */
   readonly requestsPerLookup: number
-  /** HTTP requests of each further look-up of the same instance. */
+  /** The number of HTTP requests for each subsequent lookup by the same backend instance. */
   readonly requestsPerRepeat: number
 }
 
@@ -41,7 +41,9 @@ export function providerOf(version: string): Provider {
   }
 }
 
-/** The first provider whose VaultBackend logs in with a JWT. All that Plenum knows log in with Kubernetes. */
+/**
+ * The first provider version whose VaultBackend supports JWT login. All supported versions can use Kubernetes login.
+ */
 export const FIRST_WITH_JWT = '4.5.0'
 
 /** @throws {AirflowVersionError} */
@@ -50,8 +52,8 @@ export function logsInWithJwt(provider: string): boolean {
 }
 
 /**
- * Whether the provider takes a list of folders as `connections_path` and `variables_path`. With an older one a list
- * stops every command of Airflow, so a version that cannot be read gets none either.
+ * Checks whether the provider accepts a list of folders for `connections_path` and `variables_path`. Returns false for
+ * an unparsable version, because passing a list to an older provider breaks every Airflow command.
  */
 export function takesPathLists(provider: string): boolean {
   try {
@@ -73,7 +75,7 @@ export function parseVersion(text: string, what: keyof typeof NAMES): Version {
     throw new AirflowVersionError(
       'airflow-version-unreadable',
       text,
-      `${JSON.stringify(text)} is not a version of ${NAMES[what]}: write it as ${EXAMPLES[what]}`,
+      `invalid ${NAMES[what]} version ${JSON.stringify(text)}: expected a version such as ${EXAMPLES[what]}`,
     )
   }
   const version: Version = [
@@ -85,11 +87,14 @@ export function parseVersion(text: string, what: keyof typeof NAMES): Version {
   throw new AirflowVersionError(
     'airflow-version-unsupported',
     text,
-    `${NAMES[what]} ${text} is too old: 2.0.0 is the oldest that Plenum knows`,
+    `${NAMES[what]} ${text} is not supported: Plenum requires 2.0.0 or later`,
   )
 }
 
-/** `2.11.0` for `2.11.0rc1` and `2.11.0+astro.3`. Undefined unless `parseVersion` accepts that release. */
+/**
+ * Returns the base release, such as `2.11.0` for `2.11.0rc1` or `2.11.0+astro.3`. Returns undefined if `parseVersion`
+ * rejects that release.
+ */
 export function supportedRelease(text: string | undefined, what: keyof typeof NAMES): string | undefined {
   const [release = ''] = /^\d+\.\d+(?:\.\d+)?/.exec(text ?? '') ?? []
   try {
@@ -108,7 +113,7 @@ export function isAtLeast(version: Version, floor: Version): boolean {
   return patch >= floor[2]
 }
 
-/** Releases that read secrets differently from the earlier ones of their line. */
+/** Patch releases that read secrets differently from earlier releases of the same minor version. */
 const TURNS: Readonly<Record<keyof typeof NAMES, readonly Version[]>> = {
   airflow: [
     [2, 6, 2],
@@ -123,8 +128,8 @@ const TURNS: Readonly<Record<keyof typeof NAMES, readonly Version[]>> = {
 }
 
 /**
- * Shortens 2.9.3 to `2.9`, so that the next patch release does not make it wrong. Keeps the whole version if the newest
- * 2.9 reads secrets differently.
+ * Shortens a version such as 2.9.3 to `2.9`, so that it stays correct after a patch upgrade. Returns the full version
+ * if the latest patch release reads secrets differently.
  */
 export function briefVersion(text: string, what: keyof typeof NAMES): string {
   const [major, minor, patch] = parseVersion(text, what)
@@ -132,7 +137,7 @@ export function briefVersion(text: string, what: keyof typeof NAMES): string {
   return isLikeNewest ? `${major}.${minor}` : text
 }
 
-/** Warns of what this combination of versions costs or breaks. */
+/** Returns warnings about performance and compatibility problems with this combination of versions. */
 export function versionWarnings(airflow: string, provider: string): string[] {
   const airflowVersion = parseVersion(airflow, 'airflow')
   const providerVersion = parseVersion(provider, 'provider')
@@ -143,27 +148,27 @@ export function versionWarnings(airflow: string, provider: string): string[] {
       ? '2.10'
       : undefined
   if (needed !== undefined && !isAtLeast(airflowVersion, parseVersion(`${needed}.0`, 'airflow')))
-    warnings.push(`provider ${provider} needs Airflow ${needed} or newer`)
+    warnings.push(`provider ${provider} requires Airflow ${needed} or later`)
   const { requestsPerLookup } = providerOf(provider)
-  // The Task SDK of 3.0 to 3.3.1 builds a new backend for every look-up.
+  // In Airflow 3.0 to 3.3.1, the Task SDK creates a new backend for every lookup.
   if (isAtLeast(airflowVersion, [3, 0, 0]) && !isAtLeast(airflowVersion, [3, 3, 2]))
     warnings.push(
-      `Airflow ${airflow} logs in to Vault again for every secret that a task reads, ${requestsPerLookup} requests each time with provider ${provider}; Airflow 3.3.2 with provider 4.8.1 makes 2 for the first and 1 for each other`,
+      `Airflow ${airflow} logs in to Vault again for every secret that a task reads (${requestsPerLookup} requests each with provider ${provider}); Airflow 3.3.2 with provider 4.8.1 needs 2 requests for the first secret and 1 for each additional secret`,
     )
   else if (requestsPerLookup !== 2)
     warnings.push(
-      `provider ${provider} makes 4 requests for the first secret of a process and 2 for each other; from 4.8.1 on it makes 2 and 1`,
+      `provider ${provider} makes 4 Vault requests for the first secret that a process reads and 2 for each additional secret; 4.8.1 and later need half as many`,
     )
   const [major, minor, patch] = providerVersion
   if (major === 4 && minor === 7 && patch === Number.POSITIVE_INFINITY)
     warnings.push(
-      `provider ${provider} can be 4.7.1, which reads the fields of a connection as they are, or 4.7.2, which reads them as JSON; declare the full version`,
+      `provider version ${provider} is ambiguous: 4.7.1 uses connection fields as stored, but 4.7.2 parses them as JSON; specify the full version`,
     )
   if (!isAtLeast(airflowVersion, [2, 10, 0]))
-    warnings.push(`Airflow ${airflow} is older than those that Plenum is tested with (2.11 and 3.3)`)
+    warnings.push(`Airflow ${airflow} is older than the versions that Plenum is tested with (2.11 and 3.3)`)
   if (isAtLeast(airflowVersion, [3, 4, 0]))
-    warnings.push(`Airflow ${airflow} is newer than those that Plenum is tested with (2.11 and 3.3)`)
+    warnings.push(`Airflow ${airflow} is newer than the versions that Plenum is tested with (2.11 and 3.3)`)
   if (isAtLeast(providerVersion, [4, 9, 0]))
-    warnings.push(`provider ${provider} is newer than those that Plenum is tested with (4.7 and 4.8)`)
+    warnings.push(`provider ${provider} is newer than the versions that Plenum is tested with (4.7 and 4.8)`)
   return warnings
 }

@@ -11,8 +11,8 @@ export function addCompletion(program: Command, stdout: OutputStream): void {
 }
 
 /**
- * The library prints with `console.log` and has no option for a stream. Its actions are synchronous, so no other code
- * runs while the function is replaced.
+ * Redirects `console.log` to `stdout` while the command runs, because the completion library has no option for an
+ * output stream. The library's actions are synchronous, so no other code runs while `console.log` is replaced.
  */
 function redirectConsole(command: Command, stdout: OutputStream): void {
   const action: (args: unknown) => void = Reflect.get(command, '_actionHandler')

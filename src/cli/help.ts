@@ -4,11 +4,11 @@ import type { Command, Help } from 'commander'
 interface HelpGroup {
   readonly heading: string
   readonly commands: readonly string[]
-  /** `plenum --help` lists only the names, and `plenum help --all` adds the summaries. */
+  /** If true, `plenum --help` lists only the command names. `plenum help --all` adds the summaries. */
   readonly collapsed?: true
 }
 
-/** In the order in which a new user needs them. */
+/** The command groups, in the order in which a new user needs them. */
 export const HELP_GROUPS: readonly HelpGroup[] = [
   { heading: 'Get started', commands: ['init', 'add', 'test', 'run', 'status'] },
   { heading: 'Existing projects and hubs', commands: ['doctor', 'adopt', 'login'] },
@@ -29,7 +29,7 @@ export const HELP_GROUPS: readonly HelpGroup[] = [
 
 const EXIT_STATUS = 'Exit status: 0 success, 1 failure or problem found, 2 usage error, 3 changes pending.'
 
-/** The help of the program itself. With `all`, every command has its summary. */
+/** Formats the top-level help. With `all`, every command is shown with its summary. */
 export function formatMainHelp(program: Command, helper: Help, all: boolean): string {
   const commands = new Map(helper.visibleCommands(program).map((command) => [command.name(), command]))
   const grouped = new Set(['help', ...HELP_GROUPS.flatMap((group) => group.commands)])
@@ -63,7 +63,7 @@ export function formatMainHelp(program: Command, helper: Help, all: boolean): st
         ),
       ),
     ...section(
-      'More commands (`plenum help --all` describes them)',
+      'More commands (run `plenum help --all` for descriptions)',
       groups
         .filter(isCollapsed)
         .map(({ heading, found }) => [heading, found.map((command) => command.name()).join(', ')]),
@@ -74,7 +74,7 @@ export function formatMainHelp(program: Command, helper: Help, all: boolean): st
       helper.visibleOptions(program).map((option) => [helper.optionTerm(option), helper.optionDescription(option)]),
       helper.longestOptionTermLength(program, helper),
     ),
-    wrap('Run `plenum <command> --help` for its options and examples.'),
+    wrap("Run `plenum <command> --help` for a command's options and examples."),
     ...(all ? [wrap(EXIT_STATUS)] : []),
     '',
   ].join('\n')

@@ -12,7 +12,7 @@ export class IoCommand extends Command {
     this.configureOutput({
       writeOut: (text) => io.stdout.write(text),
       writeErr: (text) => io.stderr.write(text),
-      // Errors are thrown, and printed by the screen.
+      // Errors are thrown and then printed by `Screen`, so commander must not print them.
       outputError: () => undefined,
       getOutHelpWidth: () => widthOf(io.stdout),
       getErrHelpWidth: () => widthOf(io.stderr),
@@ -25,7 +25,9 @@ export class IoCommand extends Command {
     return new IoCommand(name, this.#io)
   }
 
-  /** Overrides a private method: commander has no public way to read options from another environment. */
+  /**
+   * Overrides a private method, because commander has no public way to read options from anything but `process.env`.
+   */
   _parseOptionsEnv(): void {
     for (const option of this.options) {
       const value = option.envVar === undefined ? undefined : this.#io.env[option.envVar]

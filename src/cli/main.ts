@@ -4,11 +4,11 @@ import { INHERITED_DESCRIPTORS } from './inherited-descriptors.ts'
 import type { Io } from '../terminal/io.ts'
 import { watchOutput } from '../terminal/output-failures.ts'
 
-// Loaded only now, because its modules open streams, whose descriptors would look inherited.
+// Imported late, because these modules open streams whose descriptors would be mistaken for inherited ones.
 const { run } = await import('./run.ts')
 const io: Io = {
   env: process.env,
-  // Node sets standard input up when it is first used, which most commands never do.
+  // A getter, because Node initializes standard input on first use and most commands never need it.
   get stdin() {
     return process.stdin
   },

@@ -1,11 +1,11 @@
-/** Turns the tables of a command's options and arguments into commander's objects. */
+/** Converts a command's option and argument tables into commander objects. */
 import { Argument, Option } from 'commander'
 import type { Parameter, ParameterTable } from '../terminal/parameters.ts'
 
 export function optionsOf(table: ParameterTable = {}): Option[] {
   return entriesOf(table).map(([flags, parameter]) => {
     const { help, repeat, required = false, hidden = false, preset, env, conflicts = [], implies } = parameter
-    const option = new Option(flags, repeat ? `${help}; may be given more than once` : help)
+    const option = new Option(flags, repeat ? `${help} (repeatable)` : help)
     if (repeat) option.argParser((value, earlier?: readonly string[]) => [...(earlier ?? []), value])
     if (preset !== undefined) option.preset(preset)
     if (env !== undefined) option.env(env)
@@ -18,12 +18,12 @@ export function optionsOf(table: ParameterTable = {}): Option[] {
   })
 }
 
-/** The complaint about the first option that is given without the one that it needs. */
+/** Returns an error message for the first option that was passed without the option that it requires. */
 export function unmetNeed(table: ParameterTable = {}, given: Readonly<Record<string, unknown>>): string | undefined {
   return entriesOf(table).flatMap(([flags, { needs }]) => {
     if (needs === undefined || given[needs] !== undefined) return []
     const option = new Option(flags)
-    return given[option.attributeName()] === undefined ? [] : `${option.long} needs --${needs}`
+    return given[option.attributeName()] === undefined ? [] : `${option.long} requires --${needs}`
   })[0]
 }
 

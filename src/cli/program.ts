@@ -1,6 +1,6 @@
 /**
- * Builds the program from the list of commands (`commands.ts`): adds the options that every command takes, help, error
- * messages and exit status.
+ * Builds the CLI program from the commands in `commands.ts`, and adds global options, help, error messages and exit
+ * status handling.
  */
 import { Command, Help, Option } from 'commander'
 import * as COMMANDS from './commands.ts'
@@ -17,7 +17,7 @@ import { argumentsOf, optionsOf, unmetNeed } from './parameters.ts'
 import { refuse, unknownCommand } from './usage-errors.ts'
 import { readVersion } from '../base/system/version.ts'
 
-/** Called with the exit status of a command that ran to its end. */
+/** Called with the exit status when a command completes. */
 type Finish = (status: number) => void
 
 interface Invocation {
@@ -27,29 +27,30 @@ interface Invocation {
 }
 
 /**
- * @throws {CommandError} from `parseAsync`, if the command line is wrong.
- * @throws {CommanderError} from `parseAsync`, if help or the version was shown instead of running something.
+ * Builds the commander program.
+ * @throws {CommandError} from `parseAsync`, if the command line is invalid.
+ * @throws {CommanderError} from `parseAsync`, if help or the version was shown instead of running a command.
  */
 export async function buildProgram(argv: readonly string[], io: Io, finish: Finish): Promise<Command> {
   const program = new IoCommand('plenum', io)
-    .description("Keep Airflow's connections, variables and secrets in Vault.")
+    .description("Manage Airflow's connections, variables and secrets in Vault.")
     .version(await readVersion(), '-V, --version', "print Plenum's version")
     .helpOption('-h, --help', 'show help')
     .showSuggestionAfterError(true)
   program.exitOverride((error) => refuse(error, program))
-  // The global options are added here for `plenum --hub DIR plan`, and to each command for completion.
+  // The global options are added here so that `plenum --hub DIR plan` works, and to each command for shell completion.
   for (const option of globalOptions()) program.addOption(option)
   for (const spec of Object.values(COMMANDS)) addCommand(program, spec, 'plenum', { argv, io, finish })
   program.helpCommand(true)
   addCompletion(program, io.stdout)
-  // Last, because a command inherits the help settings that its parent has when it is added.
+  // Configure help last, because a subcommand inherits the help settings that its parent has at the time it is added.
   program.configureHelp({ formatHelp: (_, helper) => formatMainHelp(program, helper, argv.includes('--all')) })
   return program
 }
 
 /**
- * Commander answers `--version` and `--help` with status 0 wherever they stand, so that `plenum restore x --version 1`
- * would look like a success.
+ * Rejects a misplaced `--version`, and `--help` after an unknown command. Commander handles both flags anywhere on the
+ * command line and exits with status 0, so `plenum restore x --version 1` would look like a success.
  * @throws {CommandError}
  */
 export function refuseStrayFlags(program: Command, args: readonly string[]): void {
@@ -70,7 +71,10 @@ export function refuseStrayFlags(program: Command, args: readonly string[]): voi
     words += ` ${word}`
   }
   if (!version || isHelpCommand || operands.length + unknown.length === 0) return
-  throw wrongCall("--version prints Plenum's own version, and stands alone", `usage: ${words} ${command.usage()}`)
+  throw wrongCall(
+    "--version prints Plenum's version and cannot be combined with other arguments",
+    `usage: ${words} ${command.usage()}`,
+  )
 }
 
 function addCommand(parent: Command, spec: CommandSpec, above: string, invocation: Invocation): void {
@@ -85,7 +89,7 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
   for (const option of optionsOf(spec.options)) command.addOption(option)
   addGlobalOptions(command)
   const only = spec.arguments === undefined ? spec.commands : undefined
-  // Without this, commander answers an unknown subcommand with the misleading message that `server` takes no arguments.
+  // Otherwise commander reports an unknown subcommand with the misleading message that `server` takes no arguments.
   if (only !== undefined) command.allowExcessArguments()
   command.action(async () => {
     if (only !== undefined && command.args.length > 0) throw unknownCommand(command, command.args)
@@ -103,13 +107,19 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
   })
 }
 
-/** `--env` is a second name of `--environment`. Commander has no aliases, so it is an option that sets the same value. */
+/**
+ * Returns the global options. Commander has no option aliases, so `--env` is a separate option that sets the same value
+ * as `--environment`.
+ */
 function globalOptions(): Option[] {
   const alias = Object.assign(new Option('--env <name>').hideHelp(), { attributeName: () => 'environment' })
   return [...optionsOf(GLOBAL_OPTIONS), alias]
 }
 
-/** They are left out of the command's help, but not hidden: completion skips hidden options. */
+/**
+ * Adds the global options to a command. They are filtered out of its help instead of being marked hidden, because shell
+ * completion skips hidden options.
+ */
 function addGlobalOptions(command: Command): void {
   const options = globalOptions()
   for (const option of options) command.addOption(option)
@@ -124,7 +134,8 @@ function addGlobalOptions(command: Command): void {
 }
 
 /**
- * Runs a command and reports its failure on the same screen, which knows about `--json` and what was already printed.
+ * Runs a command and reports any failure on the command's own `Screen`, which tracks `--json` and what has already been
+ * printed.
  */
 async function runReported(
   run: NonNullable<CommandSpec['run']>,

@@ -7,8 +7,8 @@ import { createScreen } from '../terminal/screen.ts'
 import { withDoubleDashes } from './single-dash.ts'
 
 /**
- * `argv` is what follows `plenum` on the command line. Returns the exit status. Several runs can share a process: they
- * then share its working directory, its signals, and the file descriptors that an editor or `plenum exec` inherits.
+ * Runs one command line and returns the exit status. `argv` contains the arguments after `plenum`. Runs in the same
+ * process share its working directory, its signals, and the file descriptors that an editor or `plenum exec` inherits.
  */
 export async function run(argv: readonly string[], io: Io): Promise<number> {
   try {
@@ -25,7 +25,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     await program.parseAsync(words, { from: 'user' })
     return status
   } catch (error) {
-    // Commander has shown help or the version: either it was asked to, or a subcommand was missing.
+    // Commander has printed help or the version, either on request or because a subcommand was missing.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2
     const failure = describeFailure(error)
     const json = argv.includes('--json')
@@ -34,13 +34,15 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   }
 }
 
-/** Turns `help airflow config` into `airflow config --help`, because commander's own `help` only knows one level. */
+/**
+ * Rewrites `help airflow config` to `airflow config --help`, because commander's own `help` supports only one level.
+ */
 function withDeepHelp(argv: readonly string[]): string[] {
   const [first, ...words] = argv
   return first === 'help' && words.length > 1 ? [...words, '--help'] : [...argv]
 }
 
-/** The long options of a command that take no value. */
+/** Returns the names of a command's long options that take no value. */
 function switchesOf(program: Command, name: string): ReadonlySet<string> {
   const options = program.commands.find((command) => command.name() === name)?.options ?? []
   return new Set(options.filter(({ required, optional }) => !required && !optional).map((option) => option.name()))

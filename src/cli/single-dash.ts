@@ -1,15 +1,18 @@
 /**
- * Accepts flags with one dash, as Go programs do, because `plenum server` replaces `vault server`: `-dev`,
- * `-config=FILE`, `-dev=false`. Pure.
+ * Accepts single-dash flags as Go programs do (`-dev`, `-config=FILE`, `-dev=false`), because `plenum server` replaces
+ * `vault server`. Pure.
  *
- * Only after `plenum server`: elsewhere `-qe prod` means two short options. An unknown flag stays an error: `-dev-ha`
- * becomes `--dev-ha`, which is refused, and is never read as `-d` with a value.
+ * This applies only to `plenum server`: elsewhere `-qe prod` means two short options. An unknown flag is still an
+ * error: `-dev-ha` becomes `--dev-ha` and is rejected, instead of being parsed as `-d` with a value.
  */
 
 const TRUE: ReadonlySet<string> = new Set(['1', 't', 'T', 'TRUE', 'true', 'True'])
 const FALSE: ReadonlySet<string> = new Set(['0', 'f', 'F', 'FALSE', 'false', 'False'])
 
-/** `switches` has the names of the long options that take no value, without dashes. */
+/**
+ * Rewrites the single-dash flags of `plenum server` to use two dashes. `switches` lists the long options that take no
+ * value, without dashes.
+ */
 export function withDoubleDashes(argv: readonly string[], switches: ReadonlySet<string>): string[] {
   const [command, ...words] = argv
   if (command !== 'server') return [...argv]

@@ -1,4 +1,7 @@
-/** What a user meant by an unknown command or option, mostly by its name in Airflow, Vault, Terraform, Doppler or Infisical. Pure. */
+/**
+ * Suggests replacements for an unknown command or option, mostly from the names used by Airflow, Vault, Terraform,
+ * Doppler and Infisical. Pure.
+ */
 import { nearestWord } from '../airflow/index.ts'
 
 /** A command with its subcommands. */
@@ -7,7 +10,9 @@ export interface CommandTree {
   readonly commands?: readonly CommandTree[]
 }
 
-/** Plenum's words, each with what other tools call it. A word may be in several rows. */
+/**
+ * Pairs a Plenum name with the space-separated names that other tools use for it. A name may appear in several rows.
+ */
 type Synonyms = readonly (readonly [ours: string, theirs: string])[]
 
 export const COMMAND_SYNONYMS: Synonyms = [
@@ -41,7 +46,7 @@ export const COMMAND_SYNONYMS: Synonyms = [
   ['cluster', 'operator'],
 ]
 
-/** Other tools put these before the verb: `connections add`, `secrets get`, `kv put`. */
+/** Nouns that other tools put before the verb: `connections add`, `secrets get`, `kv put`. */
 const NOUNS: Synonyms = [
   ['connection', 'connections connection conn conns'],
   ['variable', 'variables variable var vars'],
@@ -83,8 +88,8 @@ const OPTION_SYNONYMS: Synonyms = [
 ]
 
 /**
- * The command lines that may have been meant, without `plenum`. `above` are the words that were understood, `commands`
- * what may follow them, and `words` the rest, beginning with the unknown one.
+ * Returns the command lines that the user may have meant, without the leading `plenum`. `above` is the part that was
+ * recognized, `commands` are its valid subcommands, and `words` is the rest, starting with the unknown word.
  */
 export function commandsMeant(
   above: readonly string[],
@@ -109,7 +114,7 @@ export function commandsMeant(
   return found.map((name) => [...above, name].join(' '))
 }
 
-/** Those of a command's long options that other tools call `flag`. */
+/** Returns the entries of `options` for which `flag` is a synonym in other tools. */
 export function optionsMeant(flag: string, options: readonly string[]): string[] {
   return lookUp(OPTION_SYNONYMS, flag.replace(/^-+/, '')).filter((name) => options.includes(name))
 }

@@ -1,10 +1,10 @@
-/** The errors for a wrong command line: what is wrong, what was probably meant, and where the help is. */
+/** Builds usage errors: what is wrong, what the user probably meant, and how to get help. */
 import type { Command, CommanderError } from 'commander'
 import { nearestWord } from '../airflow/index.ts'
 import { CommandError, wrongCall } from '../base/findings/failure.ts'
 import { type CommandTree, commandsMeant, optionsMeant } from './suggestions.ts'
 
-/** `words` begins with the one that is not a subcommand of `command`. */
+/** Builds the error for an unknown subcommand of `command`. `words` starts with the unknown word. */
 export function unknownCommand(command: Command, words: readonly string[]): CommandError {
   const above = pathOf(command)
   const { commands = [] } = treeOf(command)
@@ -15,15 +15,15 @@ export function unknownCommand(command: Command, words: readonly string[]): Comm
 }
 
 /**
- * Turns commander's error into one in the style of `terminal/screen.ts`. Commander has already printed help and the
- * version itself, so those errors are passed on.
+ * Rethrows a commander error in the style of `terminal/screen.ts`. The errors that signal help or version output are
+ * rethrown unchanged, because commander has already printed that output.
  */
 export function refuse(error: CommanderError, command: Command, excessHint?: string): never {
   if (error.exitCode === 0 || error.code === 'commander.help') throw error
   if (error.code === 'commander.unknownCommand') throw unknownCommand(command, command.args)
   const [message = '', ...more] = error.message
     .replace(/^error: /, '')
-    // What follows the name of an unknown option may be a secret.
+    // Remove the value of an unknown option, because it may be a secret.
     .replace(/^(unknown option '[^=]*)=[^]*'/, "$1='")
     .replaceAll(/\. ([A-Z])/g, (_, letter: string) => `; ${letter.toLowerCase()}`)
     .replaceAll(/\.$/gm, '')
@@ -37,7 +37,10 @@ export function refuse(error: CommanderError, command: Command, excessHint?: str
   throw new CommandError('call-wrong', message, { hint: hints.join('\n'), status: 2, cause: error })
 }
 
-/** Commander suggests only the near spellings of an option, and nothing for a choice. */
+/**
+ * Returns suggestions for a commander error. Commander itself only suggests similar spellings of an option, and nothing
+ * for an invalid choice.
+ */
 function meantIn(message: string, { options }: Command): string[] {
   const [, flag] = /^unknown option '([^=']*)/.exec(message) ?? []
   if (flag !== undefined)
@@ -57,11 +60,11 @@ function didYouMean(meant: readonly string[]): string[] {
 function helpHint(command: Command): string {
   const path = pathOf(command)
   return path.length === 0
-    ? '`plenum --help` lists the commands'
-    : `\`plenum ${path.join(' ')} --help\` shows the options`
+    ? 'run `plenum --help` to list the commands'
+    : `run \`plenum ${path.join(' ')} --help\` for usage`
 }
 
-/** The words between `plenum` and the command's arguments. */
+/** Returns the command's path without `plenum`, such as `['airflow', 'config']`. */
 function pathOf(command: Command): string[] {
   return command.parent === null ? [] : [...pathOf(command.parent), command.name()]
 }

@@ -1,36 +1,36 @@
 /**
- * The operations on a hub, as functions that need no terminal. Each of them reports to an `Observer` what it does, asks
- * before it changes something (`approve`), ends early if its `signal` aborts, and returns plain data.
+ * The operations on a hub, as functions that do not need a terminal. Each one reports progress to an `Observer`, calls
+ * `approve` before changing anything, stops early if its `signal` is aborted, and returns plain data.
  *
- *   openHub                            opens plenum.yaml with one of its environments
- *   planHub, applyHub                  show what would change in Vault; change it
- *   verifyOpenHub                      makes every declared look-up as Airflow makes it
- *   listEntries, showEntry             tell what the hub has, and what one entry has, with its versions
- *   revealField, explainLookUp         give one value; say why Airflow finds an id or does not
- *   setField, draftEntry, saveDraft    change fields where they are decided, and in Vault
- *   addEntry, removeEntry              add or remove one entry with its declaration
- *   renameEntry, restoreEntry          give it another id; bring a version back
- *   testConnections                    checks that connections really connect
- *   listUses                           tells which DAG needs which entry, and what is missing or unused
- *   configureAirflow                   gives the settings for a process of Airflow
- *   placeToBringUp                     finds the Vault that runs, or the port for an embedded server
- *   bringUpHere, bringUpThere          do the work of `plenum up`: on a new embedded server, or on a Vault that runs
- *   bringDown                          stops the embedded server of another process
- *   serveUi                            serves the web page, and passes its requests on to Vault
- *   promote, compareEnvironments       copy entries between environments; compare them
- *   listPeople                         lists who has access
- *   changePerson, changeGroup          give, change and take the access of a person, or of a group of OIDC
- *   showAccess, reviewAccess           who can reach what; the grants that the audit logs show to be unused
- *   revoke                             shuts out a project, role or person, or closes an entry
- *   listRevocations, liftRevocation    list what is revoked; take one denial back
- *   takeBackup, listBackups            store an encrypted snapshot; list those that are stored
- *   proveBackup, restoreBackup         try one in a scratch server; bring back everything, or one entry
- *   importSource                       brings a source into Vault and plenum.yaml, and proves that all of it arrived
- *   cleanUpSource                      removes from the source what was brought into Vault
- *   listCleanUps, undoCleanUp          list what was removed; put it back
- *   forgetCleanUp                      gives up the way back
- *   syncOnce, followDatabase           bring changes of Airflow's database to Vault: once, or continuously
- *   undeleteSynced                     restores what sync deleted in Vault
+ * - `openHub`: open plenum.yaml with one of its environments
+ * - `planHub`, `applyHub`: preview or apply changes to Vault
+ * - `verifyOpenHub`: perform every declared lookup as Airflow does
+ * - `listEntries`, `showEntry`: list the hub's entries, or show one entry
+ * - `revealField`, `explainLookUp`: return one value, or explain why Airflow does or does not find an id
+ * - `setField`, `draftEntry`, `saveDraft`: change fields in Vault and in the files that define them
+ * - `addEntry`, `removeEntry`: add or remove an entry and its declaration
+ * - `renameEntry`, `restoreEntry`: rename an entry, or restore an older version
+ * - `testConnections`: check that connections work
+ * - `listUses`: report which DAG uses which entry, and which entries are missing or unused
+ * - `configureAirflow`: return the settings for an Airflow process
+ * - `placeToBringUp`: find the running Vault, or a port for an embedded server
+ * - `bringUpHere`, `bringUpThere`: run `plenum up` on a new embedded server, or on a running Vault
+ * - `bringDown`: stop an embedded server that runs in another process
+ * - `serveUi`: serve the web UI and proxy its requests to Vault
+ * - `promote`, `compareEnvironments`: copy or compare entries between environments
+ * - `listPeople`: list who has access
+ * - `changePerson`, `changeGroup`: grant, change or remove access for a user or an OIDC group
+ * - `showAccess`, `reviewAccess`: show who can access what, or find unused grants using the audit logs
+ * - `revoke`: block a project, role or user, or deny access to an entry
+ * - `listRevocations`, `liftRevocation`: list revocations, or lift one
+ * - `takeBackup`, `listBackups`: store an encrypted snapshot, or list the stored snapshots
+ * - `proveBackup`, `restoreBackup`: test a backup on a temporary server, or restore everything or one entry
+ * - `importSource`: import a source into Vault and plenum.yaml, and verify the result
+ * - `cleanUpSource`: remove imported values from their source
+ * - `listCleanUps`, `undoCleanUp`: list clean-ups, or undo one
+ * - `forgetCleanUp`: permanently delete a clean-up's undo record
+ * - `syncOnce`, `followDatabase`: copy changes from Airflow's database to Vault, once or continuously
+ * - `undeleteSynced`: restore entries that sync deleted from Vault
  */
 export { type AirflowConfig, type AirflowConfigOptions, configureAirflow } from './lifecycle/airflow-config.ts'
 export { type LastReview, readLastReview } from './access/last-review.ts'

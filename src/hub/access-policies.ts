@@ -1,14 +1,14 @@
 /**
- * The rules of each policy that a hub has in Vault. Each reader gets the fewest rights that it can work with.
+ * The rules of each of a hub's Vault policies. Each client gets the minimum permissions that it needs.
  *
- * Two traps of Vault shape what follows:
+ * The rules work around two pitfalls in Vault:
  *
- * - Vault compares the names of policies and roles in lower case, but not the paths in policies: a deny for
- *   `…/plenum-x-ci` does not cover `…/PLENUM-X-CI`, which is the same policy. So nothing here relies on a deny: the
- *   rules name what may be written.
+ * - Policy and role names are case-insensitive, but paths in policies are not: a deny for `…/plenum-x-ci` does not
+ *   cover `…/PLENUM-X-CI`, which is the same policy. The rules therefore never rely on a deny, and list what may be
+ *   written instead.
  * - `auth/approle/role/plenum-x-*` also covers `…/role/plenum-x-airflow/secret-id`, and no rule with `+` takes
- *   precedence over it. Whoever may write roles by prefix can therefore make their secret-ids. So the rules of CI give
- *   each role by its whole name.
+ *   precedence over it. Permission to write roles by prefix would include issuing their secret IDs, so the CI rules
+ *   list each role by its full name.
  */
 import { outsideRefusal } from './allow-list.ts'
 import { OBJECT_KINDS, objectFolder, optionKey, ownFolder, projectFolder } from './layout.ts'
@@ -19,17 +19,17 @@ export const AUTH_MOUNT = 'approle'
 export const ROLES: string = `auth/${AUTH_MOUNT}/role`
 export const POLICIES = 'sys/policies/acl'
 
-/** The beginning of the names of the hub's policies and roles. A policy and its role have the same name. */
+/** Returns the name prefix of the hub's policies and roles. A policy and its role have the same name. */
 export function namePrefix(hub: Pick<Hub, 'name'>): string {
   return `plenum-${hub.name}-`
 }
 
 /**
- * Airflow may read anything in the folders of connections and variables, declared or not: a missing secret is then a
- * 404, and Airflow goes on to the next backend. After a 403 it logs an error, and from provider 4.8.1 on logs in once
- * more for nothing. It may do nothing else there: the backend never lists and never looks at metadata.
+ * Returns Airflow's rules. Airflow may read any path in the connection and variable folders, declared or not, so that a
+ * missing secret is a 404 and Airflow tries the next backend. A 403 would make it log an error and, since provider
+ * 4.8.1, log in again needlessly. The backend never lists paths or reads metadata, so nothing else is granted.
  *
- * `teams` are the folders that it reads; `undefined` stands for the common one.
+ * `teams` lists the team folders that Airflow may read. `undefined` means the common folder.
  */
 export function airflowRules(hub: Hub, teams: readonly (string | undefined)[]): PolicyRule[] {
   const { vault, airflow } = hub
@@ -58,15 +58,15 @@ export function projectRules(hub: Hub, project: string): PolicyRule[] {
 }
 
 /**
- * The rights that `plan` and `apply` need day to day. CI can neither enable engines nor make credentials, nor change
- * its own policy or the operator's. So the operator makes the first apply, and the one after a project was added or
- * removed.
+ * Returns the rules that routine `plan` and `apply` runs need. CI cannot enable engines, issue credentials, or change
+ * its own policy or the operator's. The operator must therefore run the first apply, and the apply after a project is
+ * added or removed.
  *
- * `writable` are the names of the policies that CI may write: those of Airflow and of the declared projects. CI may
- * write the roles of the same names as well, but only their settings: it cannot choose a role_id or turn
- * `bind_secret_id` off, because it could then log in as one of them without a secret-id.
+ * `writable` lists the policies that CI may write: those of Airflow and the declared projects. CI may also write the
+ * settings of the roles with the same names. It cannot set a role_id or turn off `bind_secret_id`, because it could
+ * then log in as that role without a secret ID.
  *
- * So CI decides what Airflow and the projects may read, and can log in as none of them.
+ * As a result, CI controls what Airflow and the projects may read, but cannot log in as any of them.
  */
 export function ciRules(hub: Hub, writable: readonly string[], roleSettings: readonly string[]): PolicyRule[] {
   const prefix = namePrefix(hub)
@@ -95,9 +95,9 @@ export function ciRules(hub: Hub, writable: readonly string[], roleSettings: rea
 }
 
 /**
- * The rights of `plenum sync`, which follows Airflow's database: it writes connections and variables, and softly
- * deletes what it made. It has no rights on projects' secrets, policies or roles. It may make its own key once and
- * never replace it.
+ * Returns the rules for `plenum sync`, which mirrors Airflow's database. Sync may write connections and variables, and
+ * soft-delete those that it created. It has no access to service secrets, policies or roles. It may create its own key
+ * but never replace it.
  */
 export function syncRules(hub: Hub): PolicyRule[] {
   const { mount, connections, variables } = hub.vault
@@ -112,11 +112,12 @@ export function syncRules(hub: Hub): PolicyRule[] {
 }
 
 /**
- * The rights of a person who runs the hub: those of CI, and those that CI must not have. It can rewrite its own
- * policy, so it administers the whole Vault. The list is short only to prevent mistakes; `confinement.ts` makes it a limit.
+ * Returns the rules for the hub's operator: CI's permissions plus those that CI must not have. The operator can rewrite
+ * its own policy, so it is effectively a Vault administrator, and these rules only guard against mistakes.
+ * `confinement.ts` turns them into a real limit.
  *
- * Left out are removing a mount or an auth method, and deleting metadata (`destroy` removes the data and leaves the
- * trace). Only the metadata of clean-up records may be deleted, as these are Plenum's own.
+ * The operator may not remove a mount or an auth method, or delete metadata (`destroy` removes the data but leaves the
+ * metadata). The one exception is the metadata of undo records, which belong to Plenum.
  */
 export function operatorRules(hub: Hub): PolicyRule[] {
   const { mount } = hub.vault
@@ -160,8 +161,8 @@ export function operatorRules(hub: Hub): PolicyRule[] {
 }
 
 /**
- * The rights on roles of other auth methods than AppRole. CI may only compare them: whoever writes such a role decides
- * whom it admits, and could admit himself.
+ * Returns the rules for roles of auth methods other than AppRole. CI gets read access only, because anyone who can
+ * write such a role could allow themselves to log in with it.
  */
 export function platformRoleRules(hub: Hub, mounts: readonly string[], rights: 'read' | 'write'): PolicyRule[] {
   return mounts.flatMap((mount): PolicyRule[] => [
@@ -176,7 +177,8 @@ export function platformRoleRules(hub: Hub, mounts: readonly string[], rights: '
 }
 
 /**
- * Rights to see what is there: engines, auth methods, names of policies and roles, and what entries are copied from.
+ * Returns the rules for reading Vault's current state: engines, auth methods, policy and role names, and the paths that
+ * entries copy values from.
  */
 function stateRules(hub: Hub): PolicyRule[] {
   return [
@@ -187,7 +189,7 @@ function stateRules(hub: Hub): PolicyRule[] {
   ]
 }
 
-/** Vault cannot limit these to the tokens of one hub. */
+/** The rules for finding and revoking tokens. Vault cannot limit them to one hub's tokens. */
 export const REVOKING_RULES: readonly PolicyRule[] = [
   {
     path: { startingWith: 'auth/token/accessors' },
@@ -206,7 +208,7 @@ export const LOCKOUT_RULES: readonly PolicyRule[] = [
   { path: { exact: 'sys/locked-users' }, capabilities: ['read'], why: 'see whether a role is locked out' },
 ]
 
-/** Vault cannot limit this to one hub either. */
+/** The rule for looking up which role wrote a version. Vault cannot limit it to one hub. */
 export const WRITERS_RULE: PolicyRule = {
   path: { below: 'identity/entity/id' },
   capabilities: ['read'],
@@ -220,7 +222,7 @@ export const MOUNT_RULES: readonly PolicyRule[] = [
 
 export const SOURCE = 'a value is copied from here'
 
-/** Rights to read what entries take values from, as far as it lies outside of `folders`. */
+/** Returns read rules for the Vault paths outside `folders` that entries copy values from. */
 export function sourceRules(hub: Hub, folders: readonly string[]): PolicyRule[] {
   const { vault, entries } = hub
   const sources = entries.flatMap(({ project, fields }) =>
@@ -238,7 +240,7 @@ export function mayRead(exact: string, why: string): PolicyRule {
   return { path: { exact }, capabilities: ['read'], why }
 }
 
-/** The rights on an entry, for each part of the KV API that leads to it. */
+/** The permissions on an entry, for each endpoint of the KV API. */
 export type OnEntries = readonly (Pick<PolicyRule, 'capabilities' | 'parameters' | 'why'> & {
   readonly api: 'data' | 'metadata' | 'delete' | 'undelete' | 'destroy' | 'subkeys' | 'detailed-metadata'
 })[]
@@ -260,16 +262,16 @@ export const CI_ON_ENTRIES: OnEntries = [
 ]
 
 /**
- * The rights of CI, and `patch` on the metadata: sync changes its record of an object key by key, so that two writers
- * at once do not overwrite each other's keys.
+ * CI's permissions plus `patch` on metadata. Sync updates its record of an entry key by key, so that concurrent writers
+ * do not overwrite each other's keys.
  */
 const SYNC_ON_ENTRIES: OnEntries = CI_ON_ENTRIES.map((rights) =>
   rights.api === 'metadata'
     ? {
         ...rights,
         capabilities: ['create', 'read', 'update', 'patch', 'list'],
-        // Sync writes `cas_required: false` to make the metadata of a new entry. That is the default, so it changes no
-        // setting.
+        // Sync writes `cas_required: false` to create the metadata of a new entry. This is the default value, so no
+        // setting changes.
         parameters: { custom_metadata: 'any', cas_required: false },
         why: 'list entries, mark them, and keep the record of what was synced',
       }

@@ -1,21 +1,22 @@
 /**
- * Who may read what: the roles of a hub and their policies. Pure; `plan` compares them with Vault.
+ * Defines a hub's roles and their policies, which `plan` compares with Vault. Pure.
  *
  *   plenum-<hub>-airflow             Airflow itself: all connections and variables
- *   plenum-<hub>-airflow-page        with `airflow.page`, the page inside Airflow: ids and metadata, no values
- *   plenum-<hub>-project-<project>   services of one project: its own secrets
+ *   plenum-<hub>-airflow-page        the web UI in Airflow (with `airflow.page`): ids and metadata, no values
+ *   plenum-<hub>-project-<project>   a project's services: the project's service secrets
  *   plenum-<hub>-ci                  a pipeline that runs plan and apply
  *   plenum-<hub>-sync                `plenum sync`: connections and variables, and its own key
- *   plenum-<hub>-operator            a person who runs the hub; unless it is confined, it administers the whole Vault
+ *   plenum-<hub>-operator            the hub's operator, who administers the whole Vault unless it is confined
  *
- * Where teams are apart, these take the place of Airflow's role. While a hub moves, the first two stand beside it.
+ * With `teams: apart`, the following roles replace Airflow's role. With `teams: moving`, the first two exist alongside
+ * it.
  *
- *   plenum-<hub>-team-<project>      a team's workers, DAG processor and triggerer: its own and the shared objects
- *   plenum-<hub>-airflow-shared      the API server and the scheduler: the objects that are shared with all
+ *   plenum-<hub>-team-<project>      a team's workers, DAG processor and triggerer: the team's and shared entries
+ *   plenum-<hub>-airflow-shared      the API server and the scheduler: the entries shared with all teams
  *   plenum-<hub>-ci-<project>        a team's pipeline: plan, apply and verify with `--project`
  *
- * Each reader has a role, and each role a policy of the same name. They are AppRole roles, except where a reader logs in
- * with the identity that its platform gives it.
+ * Each client has a role, and each role has a policy of the same name. Roles use AppRole unless the client logs in with
+ * its platform identity.
  */
 import {
   AUTH_MOUNT,
@@ -55,12 +56,12 @@ import type { RolePurpose, HubRole, VaultRole } from './role.ts'
 
 export interface HubAccess {
   readonly authMount: 'approle'
-  /** Name to HCL text. */
+  /** The HCL text of each policy, by name. */
   readonly policies: ReadonlyMap<string, string>
   readonly roles: readonly HubRole[]
-  /** Only a job in CI can log in as one of these, so they get no files and are not verified. Default: none. */
+  /** Roles that only CI jobs can log in with. They get no credential files and are not verified. Default: none. */
   readonly pipelineRoles?: readonly VaultRole[]
-  /** Only with `confined: true`: the API paths of the policies and roles that the hub's policies may name. */
+  /** The API paths of the policies and roles that the hub's policies may refer to. Set only with `confined: true`. */
   readonly confinedTo?: readonly string[] | undefined
 }
 
@@ -69,19 +70,22 @@ export function vaultRoles({ roles, pipelineRoles = [] }: Pick<HubAccess, 'roles
 }
 
 /**
- * The first line of every policy that Plenum writes for this hub. The hub's name is in quotes, so that the line of one
- * hub is never the beginning of another's.
+ * Returns the first line of every policy that Plenum writes for this hub. The hub name is quoted so that one hub's line
+ * is never a prefix of another's.
  */
 export function POLICY_MARK(hub: Pick<Hub, 'name'>): string {
   return `# managed by plenum: hub "${hub.name}"`
 }
 
-/** The text of a policy of the hub: its mark, a line that says whom it is for, and the rules. */
+/** Builds the text of a hub policy: the "managed by" line, a line that says who the policy is for, and the rules. */
 export function markedPolicy(hub: Pick<Hub, 'name'>, holders: string, rules: readonly PolicyRule[]): string {
   return policyText([POLICY_MARK(hub).replace(/^# /, ''), holders], rules)
 }
 
-/** `target` is the environment's Vault: it decides how Airflow logs in. Default: with AppRole. */
+/**
+ * Returns the hub's roles and policies. `target` is the environment's Vault and determines how Airflow logs in
+ * (default: AppRole).
+ */
 export function accessOf(hub: Hub, target?: VaultTarget): HubAccess {
   const roles = purposesOf(hub).map((purpose): HubRole => {
     const name = roleName(hub, purpose)
@@ -93,12 +97,12 @@ export function accessOf(hub: Hub, target?: VaultTarget): HubAccess {
   const mounts = platformMethods({ roles }).map(({ mount }) => mount)
   const pipelines = pipelinesOf(target)
   const pipelineRoles = pipelines.flatMap((one) => [pipelineRole(hub, one, 'plan'), pipelineRole(hub, one, 'apply')])
-  const further = platformMethods({ roles, pipelineRoles }).flatMap(({ mount }) =>
+  const pipelineMounts = platformMethods({ roles, pipelineRoles }).flatMap(({ mount }) =>
     mounts.includes(mount) ? [] : mount,
   )
   const confinedTo = isConfined(target) ? ownPaths(hub, [...roles, ...pipelineRoles]) : undefined
   const policies = new Map(
-    roles.map(({ name, purpose }) => [name, textOf(hub, purpose, mounts, further, confinedTo)] as const),
+    roles.map(({ name, purpose }) => [name, textOf(hub, purpose, mounts, pipelineMounts, confinedTo)] as const),
   )
   for (const one of pipelines) {
     policies.set(
@@ -119,8 +123,8 @@ export function withoutCopies(hub: Hub, paths: readonly string[]): Hub {
 const NO_COPY = '# no copy, because another team has an entry there: '
 
 /**
- * `access` as if no entry had a copy at any of `paths`, so that the pipeline of its owner gets no right on them. A comment
- * in that pipeline's policy names each, because the pipeline cannot look there itself.
+ * Returns `access` without the permissions that team pipelines would have on the copies at `paths`. Each excluded path
+ * is listed in a comment in the pipeline's policy, because the pipeline cannot read the path to check it.
  */
 export function withoutCopiesAt(hub: Hub, access: HubAccess, paths: readonly string[] = []): HubAccess {
   if (paths.length === 0) return access
@@ -136,12 +140,15 @@ export function withoutCopiesAt(hub: Hub, access: HubAccess, paths: readonly str
   return { ...access, policies: new Map([...access.policies, ...narrowed]) }
 }
 
-/** The paths that `withoutCopiesAt` has taken out of this policy. */
+/** Returns the paths that `withoutCopiesAt` excluded from a policy. */
 export function copiesLeftOut(policy: string): string[] {
   return policy.split('\n').flatMap((line) => (line.startsWith(NO_COPY) ? line.slice(NO_COPY.length) : []))
 }
 
-/** The policies for the people of one project or all, from name to HCL text. Only a confined plan compares them. */
+/**
+ * Returns the HCL text, by policy name, of the user policies for one project or all projects. `plan` compares them with
+ * Vault only in a confined environment.
+ */
 export function grantPolicies(
   hub: Hub,
   project: string | undefined,
@@ -182,7 +189,7 @@ function loginOf(purpose: RolePurpose, target: VaultTarget | undefined): Platfor
   return ['airflow', 'shared', 'page'].includes(purpose.kind) ? target.airflowAuth : undefined
 }
 
-/** The auth methods, besides AppRole, that have roles of this hub. Plenum does not make them. */
+/** Returns the auth methods other than AppRole in which this hub has roles. Plenum does not enable these methods. */
 export function platformMethods(
   access: Pick<HubAccess, 'roles' | 'pipelineRoles'>,
 ): Pick<PlatformLogin, 'kind' | 'mount'>[] {
@@ -192,7 +199,7 @@ export function platformMethods(
   return [...new Map(methods)].map(([mount, kind]) => ({ mount, kind }))
 }
 
-/** @throws {RangeError} for a project that the hub does not have: a mistake of the caller. */
+/** @throws {RangeError} if the hub has no such project, which is a bug in the caller. */
 export function roleOf(access: HubAccess, purpose: RolePurpose): HubRole {
   const role = access.roles.find((one) => isSame(one.purpose, purpose))
   if (role !== undefined) return role
@@ -201,14 +208,14 @@ export function roleOf(access: HubAccess, purpose: RolePurpose): HubRole {
   )
 }
 
-/** A role's name without what all roles of the hub share: `airflow`, `project-trading`, `ci`, `sync`, `operator`. */
+/** Returns a role's name without the hub prefix: `airflow`, `project-trading`, `ci`, `sync`, `operator`. */
 export function shortRoleName({ purpose }: Pick<HubRole, 'purpose'>): string {
   if (purpose.kind === 'shared' || purpose.kind === 'page') return `airflow-${purpose.kind}`
   if (!('project' in purpose)) return purpose.kind
   return `${purpose.kind === 'team-ci' ? 'ci' : purpose.kind}-${purpose.vaultName ?? purpose.project}`
 }
 
-/** The project that a role serves. Undefined for a role of the whole hub. */
+/** Returns the project that a role belongs to, or undefined for a hub-wide role. */
 export function projectOfRole({ purpose }: Pick<HubRole, 'purpose'>): string | undefined {
   return 'project' in purpose ? purpose.project : undefined
 }
@@ -221,35 +228,43 @@ export function roleName(hub: Hub, purpose: RolePurpose): string {
   return `${namePrefix(hub)}${shortRoleName({ purpose })}`
 }
 
-/** The name of the role and the policy of a team's pipeline. `team` is its name in Vault. */
+/** Returns the role and policy name of a team's pipeline. `team` is the team's name in Vault. */
 export function teamCiName(hub: Hub, team: string): string {
   return roleName(hub, { kind: 'team-ci', project: team })
 }
 
-/** The team folder that the policy of this name opens. It is known even after plenum.yaml has lost that team. */
+/**
+ * Returns the team folder that the named policy grants access to. Works even if the team was removed from plenum.yaml.
+ */
 export function folderOfPolicy(hub: Hub, name: string): string | undefined {
   if (name === roleName(hub, { kind: 'shared' })) return SHARED
   const prefix = roleName(hub, { kind: 'team', project: '' })
   return name.startsWith(prefix) ? name.slice(prefix.length) : undefined
 }
 
-/** The policies whose presence shows how far a Vault has moved: the first until teams are apart, the second from `moving` on. */
+/**
+ * Returns the two policies whose presence shows a Vault's progress towards team isolation. `common` exists until
+ * `teams: apart` is applied, and `shared` exists from `teams: moving` onwards.
+ */
 export function layoutPolicies(hub: Hub): readonly [common: string, shared: string] {
   return [roleName(hub, { kind: 'airflow' }), roleName(hub, { kind: 'shared' })]
 }
 
-/** `mounts` are those of the auth methods, besides AppRole, that have roles of readers; `further` only of pipelines. */
+/**
+ * Builds the policy text of a role. `mounts` lists the non-AppRole auth mounts that have client roles, and
+ * `pipelineMounts` those that have only pipeline roles.
+ */
 function textOf(
   hub: Hub,
   purpose: RolePurpose,
   mounts: readonly string[],
-  further: readonly string[],
+  pipelineMounts: readonly string[],
   confinedTo: HubAccess['confinedTo'],
 ): string {
   const [readers, rules] = contentOf(hub, purpose, mounts)
-  if (purpose.kind === 'ci') rules.push(...platformRoleRules(hub, further, 'read'))
+  if (purpose.kind === 'ci') rules.push(...platformRoleRules(hub, pipelineMounts, 'read'))
   if (purpose.kind === 'operator')
-    rules.push(...platformRoleRules(hub, further, 'write'), ...REVOKING_RULES, ...LOCKOUT_RULES, WRITERS_RULE)
+    rules.push(...platformRoleRules(hub, pipelineMounts, 'write'), ...REVOKING_RULES, ...LOCKOUT_RULES, WRITERS_RULE)
   if (purpose.kind === 'operator' && confinedTo !== undefined) rules.push(...secretIdRules(hub, confinedTo))
   if (['ci', 'team-ci'].includes(purpose.kind) && confinedTo !== undefined) rules.push(pendingRevocationsRule(hub))
   if (purpose.kind === 'ci') rules.push(rotationDatesRule(hub))

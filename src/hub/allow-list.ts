@@ -6,7 +6,7 @@ import { OWN_ROOT, projectFolder } from './layout.ts'
 import type { Complaint } from './messages.ts'
 import { isWithinFolder, realPath } from './real-path.ts'
 
-/** A reference to something that exists outside of the declaration. */
+/** A reference to an external source: an environment variable, a file or a Vault path. */
 export type SourceReference = Extract<Reference, { kind: 'env' | 'file' | 'vault' }>
 
 export function isSourceReference(reference: Reference): reference is SourceReference {
@@ -24,19 +24,22 @@ interface Sources {
   readonly files: HubFiles
 }
 
-/** Whether a `vault` reference leads out of the connections, the variables and the project's own secrets. */
+/** Checks whether a Vault path is outside the connections, the variables and the project's own service secrets. */
 export function isOutsidePath(hub: Hub, project: string, path: string): boolean {
   return !isBelow(path, [hub.vault.connections, hub.vault.variables, projectFolder(hub, project)])
 }
 
-/** The part of a `vault` reference's refusal that does not depend on other entries. */
+/**
+ * Returns the error for a `vault` reference that project `name` may not use, or undefined. Runs only the checks that do
+ * not depend on other entries.
+ */
 export function outsideRefusal(hub: Hub, name: string, path: string): Complaint | undefined {
   const project = hub.projects.find((one) => one.name === name)
   if (project === undefined || !isOutsidePath(hub, name, path)) return undefined
-  if (project.file !== undefined && isBelow(path, [OWN_ROOT])) return reservedComplaint('this path')
+  if (project.file !== undefined && isBelow(path, [OWN_ROOT])) return reservedComplaint('this Vault path')
   return project.allow === undefined || listsVaultPath(project, path)
     ? undefined
-    : unlistedComplaint('this path', project, 'vault')
+    : unlistedComplaint('this Vault path', project, 'vault')
 }
 
 export function isBelow(path: string, folders: readonly string[]): boolean {
@@ -51,7 +54,10 @@ export function listsVaultPath({ allow }: Pick<Project, 'allow'>, path: string):
   return (allow?.vault ?? []).some((pattern) => covers(pattern, path, '/'))
 }
 
-/** Links in a listed path of the repository are not followed, because the team may have committed them. */
+/**
+ * Checks whether the `allow` list covers a file. Symbolic links in a listed path inside the repository are not
+ * followed, because the team may have committed them.
+ */
 export function listsFile({ hub, files }: Sources, { allow }: Pick<Project, 'allow'>, path: string): boolean {
   const real = realPath(path, files)
   const folder = realPath(hub.folder, files)
@@ -62,19 +68,19 @@ export function listsFile({ hub, files }: Sources, { allow }: Pick<Project, 'all
   })
 }
 
-/** Whether the path leads through a symbolic link, other than one on the way to the hub's folder. */
+/** Checks whether the path goes through a symbolic link. Links in the path of the hub's folder are ignored. */
 export function isLinked({ hub, files }: Sources, path: string): boolean {
   return ![path, resolve(realPath(hub.folder, files), relative(hub.folder, path))].includes(realPath(path, files))
 }
 
-/** Whether the pattern matches the path or a folder above it. */
+/** Checks whether the pattern matches the path or one of its parent folders. */
 function covers(pattern: string, path: string, separator: string): boolean {
   const segments = path.split(separator)
   const wanted = pattern.split(separator).filter((one, index) => index === 0 || one !== '')
   return wanted.length <= segments.length && wanted.every((one, index) => matches(one, segments[index] ?? ''))
 }
 
-/** `*` matches any characters. */
+/** Matches a wildcard pattern, in which `*` stands for any sequence of characters. */
 function matches(pattern: string, text: string): boolean {
   const [first = '', ...rest] = pattern.split('*')
   const last = rest.pop()
@@ -91,8 +97,8 @@ function matches(pattern: string, text: string): boolean {
 export function reservedComplaint(what: string): Complaint {
   return {
     code: 'hub-reference-credential',
-    text: `${what} is reserved for credentials of Plenum, Vault or the CI runner`,
-    hint: "a project's own file may not read it: give the project a value of its own, under another name",
+    text: `${what} is reserved for Plenum, Vault or CI runner credentials`,
+    hint: 'a project file cannot read these credentials: give the project its own value under another name',
   }
 }
 
@@ -100,6 +106,6 @@ export function unlistedComplaint(what: string, { name }: Project, kind: SourceR
   return {
     code: 'hub-reference-not-allowed',
     text: `${what} is not allowed for project ${name}`,
-    hint: `the hub's owner can add it to projects.${name}.allow.${ALLOW_KEY[kind]} in plenum.yaml`,
+    hint: `ask the hub's owner to add it to projects.${name}.allow.${ALLOW_KEY[kind]} in plenum.yaml`,
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Decides which references a project may use, from the files alone. A project's own file is trusted no more than its
- * team, although a pipeline applies it with the values of all teams.
+ * Decides which references a project may use, based only on the files. A project file is only as trusted as the team
+ * that writes it, yet the pipeline that applies it has access to every team's values.
  */
 import {
   isBelow,
@@ -33,14 +33,14 @@ export class ReferenceGuard {
   #isCredentialFile: ((path: string) => boolean) | undefined
   #mayTake: ((project: string, path: string) => boolean) | undefined
 
-  /** Without `layers`, a `${NAME}` in an env file is not followed. */
+  /** If `layers` is omitted, `${NAME}` expansions in env files are not checked. */
   constructor(sources: Sources, layers: () => EnvLayers | undefined = () => undefined) {
     this.#sources = sources
     this.#layers = layers
     this.#projects = new Map(sources.hub.projects.map((project) => [project.name, project]))
   }
 
-  /** Why the project may not use the reference. Undefined if it may. */
+  /** Returns the reason why the project may not use the reference, or undefined if it is allowed. */
   refusal(name: string, reference: Reference): Complaint | undefined {
     const project = this.#projects.get(name)
     if (project === undefined || !isSourceReference(reference)) return undefined
@@ -55,7 +55,7 @@ export class ReferenceGuard {
     const [assigned] = envFiles.flatMap(({ content }) => content?.values.get(name) ?? [])
     for (const one of [name, ...(assigned === undefined ? [] : expandedNames(assigned))]) {
       const what =
-        one === name ? unsetVariable(name) : `${unsetVariable(one)}, which an env file expands in this value,`
+        one === name ? unsetVariable(name) : `${unsetVariable(one)}, which an env file expands into this value,`
       if (project.file !== undefined && isCredentialVariable(hub, one)) return reservedComplaint(what)
       if (project.allow !== undefined && !listsVariable(project, one)) return unlistedComplaint(what, project, 'env')
     }
@@ -67,7 +67,11 @@ export class ReferenceGuard {
     this.#isCredentialFile ??= credentialFileTest(env, files, hub)
     if (project.file !== undefined && this.#isCredentialFile(path)) return reservedComplaint('this file')
     if (project.allow === undefined || listsFile(this.#sources, project, path)) return undefined
-    return unlistedComplaint(isLinked(this.#sources, path) ? 'the target of this link' : 'this file', project, 'file')
+    return unlistedComplaint(
+      isLinked(this.#sources, path) ? 'the target of this symbolic link' : 'this file',
+      project,
+      'file',
+    )
   }
 
   #ofVaultPath(project: Project, path: string): Complaint | undefined {
@@ -77,7 +81,10 @@ export class ReferenceGuard {
   }
 }
 
-/** Whoever applies the whole hub may read every entry, and would copy the value of one team to another. */
+/**
+ * Returns a check for whether a project may reference a Vault path under team isolation. A hub-wide apply can read
+ * every entry, so without this check it could copy one team's value to another team.
+ */
 function isolationTest(hub: Hub): (project: string, path: string) => boolean {
   if (hub.teams === undefined) return () => true
   const { vault } = hub
@@ -95,6 +102,6 @@ function isolationTest(hub: Hub): (project: string, path: string) => boolean {
 
 const OF_ANOTHER_TEAM: Complaint = {
   code: 'hub-share',
-  text: 'this entry neither belongs to the project nor is shared with it',
-  hint: 'its owner can declare the value as a connection or variable with share_with',
+  text: 'the referenced entry does not belong to this project and is not shared with it',
+  hint: 'ask its owner to declare the value as a connection or variable and share it using share_with',
 }

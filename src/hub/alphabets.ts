@@ -16,17 +16,20 @@ const ALPHABETS: Readonly<Record<AlphabetName, string>> = {
   printable: PRINTABLE,
 }
 
-/** The fewest different characters that an alphabet of one's own may have. */
+/** The minimum number of distinct characters in a custom alphabet. */
 export const MIN_CHARACTERS: number = 10
 
-/** The characters, each once; undefined when the text is neither a name nor an alphabet of enough visible ASCII. */
+/**
+ * Returns the distinct characters of a named or custom alphabet. Returns undefined if a custom alphabet is too short or
+ * contains anything but visible ASCII.
+ */
 export function alphabetOf(text: string): string | undefined {
   if (Object.hasOwn(ALPHABETS, text)) return ALPHABETS[text as AlphabetName]
   const characters = [...new Set(text)].join('')
   return characters.length >= MIN_CHARACTERS && /^[!-~]+$/.test(characters) ? characters : undefined
 }
 
-/** What `generate: {}` makes. */
+/** The default length and alphabet for `generate: {}`. */
 export const DEFAULT_RECIPE: { readonly length: number; readonly alphabet: string } = {
   length: 32,
   alphabet: ALPHANUMERIC,

@@ -1,24 +1,27 @@
 /**
- * The catalog: what plenum.yaml declares, kept in Vault for those who do not have the file. It has references and the
- * texts that stand in the file, and never a value that a reference leads to. `plan` never reads it.
+ * The catalog is a copy of the declarations in plenum.yaml, stored in Vault for users who do not have the file. It
+ * contains references and literal values, but never the value that a reference resolves to. `plan` never reads it.
  *
- * Each project has its own, so that one rule of a policy says who sees it. It is stored as `{ "json": "…" }`, because
- * OpenBao refuses a request with more than 1,000 strings. This file also runs in the browser.
+ * Each project has its own catalog, so that a single policy rule controls access to it. It is stored as `{ "json": "…"
+ * }` because OpenBao rejects requests with more than 1,000 strings. This module also runs in the browser.
  */
 import type { DeclaredEntry, Hub, Reference } from './hub.ts'
 
 export interface Catalog {
   readonly format: 1
   readonly project: string
-  /** The name of its folders, roles and policies, and of this catalog. */
+  /** The project's name in Vault, used for its folders, roles, policies and this catalog. */
   readonly vaultName: string
   readonly owner: string | null
   readonly airflow: { readonly version: string; readonly provider: string }
   readonly vault: Hub['vault']
   readonly teams: 'together' | 'moving' | 'apart'
-  /** How the ids begin that the project's people may add: `''` for any, `null` for none. */
+  /** The required prefix of the ids that the project's users may add. `''` allows any id, and `null` allows none. */
   readonly newIds: string | null
-  /** A large project has several parts, which differ only in `entries`. Vault refuses an entry of more than 1 MB. */
+  /**
+   * The number of parts. Vault rejects entries over 1 MB, so a large catalog is split into parts that differ only in
+   * `entries`.
+   */
   readonly parts: number
   readonly entries: readonly CatalogEntry[]
 }
@@ -28,23 +31,23 @@ export interface CatalogEntry
     DeclaredEntry,
     'kind' | 'id' | 'path' | 'copies' | 'sharedWith' | 'external' | 'isFernetKey' | 'rotate'
   > {
-  /** By dotted name. The path of a file is relative to the hub's folder. */
+  /** The references by dotted field name. File paths are relative to the hub's folder. */
   readonly fields: Readonly<Record<string, Reference>>
 }
 
-/** Below the mount. Its list has the name of each project's catalog. */
+/** Returns the catalog folder, relative to the mount. Listing it gives the name of each project's catalog. */
 export function catalogFolder(hub: string): string {
   return `plenum/${hub}/catalog`
 }
 
-/** Parts count from 1. */
+/** Returns the path of one part of a catalog. Parts are numbered from 1. */
 export function catalogPath(hub: string, vaultName: string, part = 1): string {
   return `${catalogFolder(hub)}/${vaultName}${part === 1 ? '' : `/${part}`}`
 }
 
 /**
- * The name of the copy of a project's catalog that only an apply of the whole hub writes. No project's name begins
- * with `_`, so no team's policy covers it.
+ * Returns the name of the catalog copy that only a hub-wide apply writes. Project names never start with `_`, so no
+ * team's policy covers this copy.
  */
 export function appliedCatalogName(vaultName: string): string {
   return `_applied/${vaultName}`

@@ -1,10 +1,10 @@
 /**
- * Turns a stored catalog into one that the web UI can act on. Pure, and also runs in the browser.
+ * Validates a stored catalog so that the web UI can safely act on it. Pure, and also runs in the browser.
  *
- * With teams apart, a team's pipeline writes its own catalog, and people with more permissions read it.
+ * With `teams: apart`, a team's pipeline writes its own catalog, and users with more permissions read it.
  *
- * Invariant: the result names only originals in the folders of the project under whose name it was stored. Whether the
- * project may write a copy is not decided here.
+ * Invariant: every original entry in the result is in the folders of the project that the catalog was stored under.
+ * This module does not check whether the project may write a copy.
  */
 import { checkConnectionId, checkVariableKey } from '../airflow/ids.ts'
 import { supportedRelease } from '../airflow/versions.ts'
@@ -13,32 +13,32 @@ import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { Reference, RotationRule } from './hub.ts'
 import { objectPath, SHARED } from './layout.ts'
 
-/** What no team can write. */
+/** Facts about a catalog that come from sources that no team can write to. */
 export interface CatalogPlace extends Pick<Catalog, 'project' | 'vaultName' | 'vault' | 'teams'> {
-  /** The names in Vault of all projects. */
+  /** The Vault names of all projects. */
   readonly vaultNames: ReadonlySet<string>
 }
 
-/** Its message continues "The catalog of project x …". */
+/** The message is a fragment that completes the sentence "The catalog of project x …". */
 export class CatalogError extends Error {
   override readonly name = 'CatalogError'
 }
 
-/** One part, whose entries are not checked yet. */
+/** One part of a catalog. Its entries have not been validated yet. */
 export interface StoredCatalog extends Pick<Catalog, 'owner' | 'airflow' | 'vault' | 'teams' | 'newIds' | 'parts'> {
   readonly entries: readonly unknown[]
 }
 
 const MAX_PARTS = 100
 const MAX_ENTRIES = 50_000
-/** In characters, for all parts together. */
+/** The maximum total size of all parts, in characters. */
 export const MAX_CATALOG_SIZE = 20_000_000
 
 /** @throws {CatalogError} */
 export function parseCatalog(json: string): StoredCatalog {
   const { format, owner = null, airflow, vault, teams, newIds, parts, entries } = fieldsIn(parseJson(json))
   if (typeof format === 'number' && format > 1)
-    throw new CatalogError('is from a newer Plenum. Serve the web UI with that version')
+    throw new CatalogError('was written by a newer version of Plenum. Serve the web UI with that version')
   const { version, provider } = fieldsIn(airflow)
   const { mount, connections, variables, projects } = fieldsIn(vault)
   const isValid =
@@ -60,7 +60,7 @@ export function parseCatalog(json: string): StoredCatalog {
   return { owner, airflow: { version, provider }, vault: folders, teams, newIds, parts, entries }
 }
 
-/** `ignored` names the entries and copies that were dropped. @throws {CatalogError} */
+/** Returns the catalog without its invalid entries and copies, which are listed in `ignored`. @throws {CatalogError} */
 export function trustCatalog(
   { owner, airflow, newIds, parts, entries }: StoredCatalog,
   { vaultNames, ...place }: CatalogPlace,
@@ -111,7 +111,7 @@ function ownEntry(stored: unknown, place: Omit<CatalogPlace, 'vaultNames'>): Cat
   }
 }
 
-/** A copy has the id of its original, in the folder of a team. */
+/** Checks that `copy` is a valid path for a copy of the entry: the same id, in a team's folder. */
 function isCopyPath(copy: unknown, { kind, id, path }: CatalogEntry, place: CatalogPlace): copy is string {
   if (!isText(copy) || copy === path || kind === 'secret' || place.teams === 'together') return false
   const team = copy.slice(0, -id.length - 1).replace(/^.*\//, '')

@@ -1,11 +1,11 @@
-/** Makes a project's catalog from its declarations. Pure. */
+/** Builds a project's catalog from its declarations. Pure. */
 import { relative } from 'node:path'
 import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { DeclaredEntry, Hub, Project } from './hub.ts'
 import { newIdsOf } from './people-policies.ts'
 import { splitIntoParts } from './record-parts.ts'
 
-/** Returns its parts, at least one. */
+/** Returns the parts of the project's catalog. There is always at least one. */
 export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project): Catalog[] {
   const parts = splitIntoParts(hub.entries.flatMap((one) => (one.project === name ? entryOf(hub, one) : [])))
   const {

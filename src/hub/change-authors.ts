@@ -1,7 +1,7 @@
 /**
- * Names who made a change, for commands and the web UI alike. Pure.
+ * Identifies and describes the author of a change, for both the CLI and the web UI. Pure.
  *
- * Invariant: a change record never overrides a name that Vault itself has recorded.
+ * Invariant: a change record never overrides a name that Vault itself recorded.
  */
 import type { Author, ChangeRecord } from './change-records.ts'
 
@@ -12,9 +12,12 @@ export interface Attribution {
   readonly source: 'server' | 'reported' | null
 }
 
-/** `recorded` is the name that Vault has: a token's display name, or `role NAME`. */
+/**
+ * Determines the author of a change. `recorded` is the name that Vault recorded: a token's display name or `role NAME`.
+ */
 export function attribute(recorded: string | undefined, { role, person, token }: Author = {}): Attribution {
-  // Every AppRole role has the same display name, and `plenum up` acts for the operator with the root token.
+  // Vault's record may hide the role: all AppRole roles share one display name, and `plenum up` uses the root token on
+  // the operator's behalf.
   const mayBeRole = recorded === undefined || recorded === 'root' || /^(?:\S+-)?approle$/.test(recorded)
   if (role !== undefined && mayBeRole) return { by: `role ${role}`, source: 'reported' }
   if (recorded !== undefined) return { by: recorded, source: 'server' }
@@ -22,7 +25,10 @@ export function attribute(recorded: string | undefined, { role, person, token }:
   return by === undefined ? { by: null, source: null } : { by, source: 'reported' }
 }
 
-/** `role operator (ada@laptop)`, `role ci (ada, run 42)`, `grace`. `prefix` is what the hub's names begin with. */
+/**
+ * Formats an author, for example `role operator (ada@laptop)`, `role ci (ada, run 42)` or `grace`. The hub's name
+ * prefix, `prefix`, is stripped.
+ */
 export function describeAuthor(prefix: string, by: string | null, record: Author | null | undefined): string {
   const { role, actor, run, user, machine } = record ?? {}
   const short = (name: string): string => (name.startsWith(prefix) ? name.slice(prefix.length) : name)
@@ -37,19 +43,19 @@ export function describeAuthor(prefix: string, by: string | null, record: Author
   return details.length === 0 ? name : `${name || 'unknown'} (${details.join(', ')})`
 }
 
-/** `set`, `web UI`, `apply in GitLab CI`. */
+/** Describes how a change was made, for example `set`, `web UI` or `apply in GitLab CI`. */
 export function describeVia({ via = 'unknown', pipeline }: Author): string {
   if (via === 'ui') return 'web UI'
   return pipeline === undefined ? via : `${via} in ${pipeline}`
 }
 
-/** Empty if the names are not known. `most` limits how many are spelled out. */
+/** Lists the changed fields, up to `maxNames` of them. Returns an empty string if they are unknown. */
 export function describeFields(
   { fields, moreFields = 0 }: ChangeRecord,
-  most: number = Number.POSITIVE_INFINITY,
+  maxNames: number = Number.POSITIVE_INFINITY,
 ): string {
   if (fields === undefined) return ''
-  const named = fields.slice(0, most)
+  const named = fields.slice(0, maxNames)
   const more = moreFields + fields.length - named.length
   return [...named, ...(more > 0 ? [`+${more} more`] : [])].join(', ') || 'none'
 }

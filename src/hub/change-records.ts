@@ -1,39 +1,46 @@
 /**
- * Change records: who wrote or deleted a version, with which command, and the names of the fields that changed. The
- * writer stores them in the entry's custom metadata, so they are a report and no proof. Pure.
+ * A change record says who wrote or deleted a version, with which command, and which fields changed. The writer stores
+ * it in the entry's custom metadata, so it is self-reported and unverified. Pure.
  *
- * Invariant: a record counts only for the version with its number and its time by Vault's clock. Custom metadata has no
- * check-and-set, and other programs copy it, so a record may be lost or misplaced, but never describes another write.
+ * Invariant: a record applies only to the version whose number and Vault timestamp it contains. Custom metadata has no
+ * check-and-set and other programs copy it, so a record may be lost or misplaced, but it is never attributed to another
+ * write.
  */
 import { CHANGE_PREFIX, type CustomMetadata, isChangeRecord } from './marks.ts'
 import { MAX_METADATA_KEYS, MAX_METADATA_VALUE_BYTES } from './metadata-limits.ts'
 
 const FORMAT = 1
 
-/** Version N uses the key N modulo this, so the number of keys is fixed. It is Vault's default `max_versions`. */
+/**
+ * The number of metadata keys for write records: version N uses key `N % SLOTS`. Matches Vault's default
+ * `max_versions`.
+ */
 const SLOTS = 10
 
-/** Records give way before an entry has more keys than this. The rest stays free for sync's claims and users' keys. */
+/**
+ * Records are dropped to keep an entry at or below this many metadata keys. The remaining keys are reserved for sync's
+ * claims and for users.
+ */
 const MAX_KEYS_WITH_RECORDS = MAX_METADATA_KEYS - 20
 
 const MAX_NAME_LENGTH = 80
 
-/** In the order in which they are kept if a record is too long. */
+/** The author keys in priority order. If a record is too long, later keys are dropped first. */
 const AUTHOR_KEYS = ['via', 'role', 'person', 'token', 'pipeline', 'actor', 'run', 'user', 'machine'] as const
 
-/** `via` is a command such as `set`, or `ui` or `library`. docs/history.md describes the others. */
+/** Who made a change. `via` is `ui`, `library` or a command such as `set`. docs/history.md describes the other keys. */
 export type Author = { readonly [Key in (typeof AUTHOR_KEYS)[number]]?: string | undefined }
 
 export interface ChangeRecord extends Author {
-  /** Missing for a deletion, and where the previous value was not known. */
+  /** The names of the changed fields. Absent for a deletion, or if the previous value was unknown. */
   readonly fields?: readonly string[]
-  /** How many more names did not fit. */
+  /** The number of changed fields whose names did not fit in the record. */
   readonly moreFields?: number
   /** Set if the writer only copied this version from another path or environment. */
   readonly origin?: Origin
 }
 
-/** The write that first stored a copied version: its change record, if it had one, and what Vault had recorded. */
+/** The original write of a copied version: its change record, if any, plus the time and writer that Vault recorded. */
 export interface Origin extends Omit<ChangeRecord, 'origin'> {
   /** Unix ms. */
   readonly at: number
@@ -53,7 +60,10 @@ export interface ChangeEvent {
   readonly at: number
 }
 
-/** The key and value to add to the custom metadata. What does not fit is left out, field names first. */
+/**
+ * Builds the custom metadata key and value that record a change. Details that do not fit are omitted, starting with
+ * field names.
+ */
 export function changeRecord(
   event: ChangeEvent,
   author: Author,
@@ -93,19 +103,22 @@ function listing(
   }
 }
 
-/** Undefined if the event has no record in a known format. Anyone who may change the entry may have written the text. */
+/**
+ * Reads the change record of an event, or returns undefined if there is none in a supported format. The record is
+ * untrusted: anyone who can change the entry may have written it.
+ */
 export function readChangeRecord(marks: CustomMetadata, event: ChangeEvent): ChangeRecord | undefined {
   const stored = parse(marks[keyOf(event)])
   if (stored['v'] !== FORMAT || stored['version'] !== event.version || stored['at'] !== event.at) return undefined
   return checkedRecord(stored, event)
 }
 
-/** Keeps only the known keys, as printable text. */
+/** Sanitizes a stored record: keeps only the known keys and makes their values printable. */
 export function checkedRecord(stored: Readonly<Record<string, unknown>>, event: ChangeEvent): ChangeRecord {
   const origin: Readonly<Record<string, unknown>> = { ...(stored['origin'] as object) }
   const { at, by } = origin
   if (typeof at !== 'number' || at < 0 || event.action !== 'write') return recordIn(stored)
-  // The clock of another server may be ahead, and no record can make a value look newer than it is.
+  // Cap the time, because another server's clock may be ahead and a record must not make a value look newer than it is.
   const first = { at: Math.min(at, event.at), ...(isName(by) ? { by: printable(by) } : {}) }
   return { ...recordIn(stored), origin: { ...recordIn(origin), ...first } }
 }
@@ -123,7 +136,7 @@ function recordIn(stored: Readonly<Record<string, unknown>>): ChangeRecord {
   return record
 }
 
-/** What a copy of this version has to record. A copy of a copy keeps the first origin. */
+/** Returns the origin to record when this version is copied. A copy of a copy keeps the first origin. */
 export function originOf(
   { marks, writes }: { readonly marks: CustomMetadata; readonly writes: readonly Write[] },
   version: number,
@@ -134,7 +147,7 @@ export function originOf(
   return record?.origin ?? { ...record, at: write.at, by: write.by }
 }
 
-/** The change record that the origin's own write had. */
+/** Returns the change record of the original write, if it had one. */
 export function recordOfOrigin(origin: Origin): ChangeRecord | undefined {
   return origin.via === undefined ? undefined : recordIn({ ...origin })
 }
@@ -143,7 +156,7 @@ export function withoutRecords(marks: CustomMetadata): CustomMetadata {
   return Object.fromEntries(Object.entries(marks).filter(([key]) => !isChangeRecord(key)))
 }
 
-/** Replaces the records of `marks` with those of `source`: as many of the newest as there is room for. */
+/** Replaces the change records in `marks` with those in `source`, keeping as many of the newest as fit. */
 export function withRecordsOf(marks: CustomMetadata, source: CustomMetadata): CustomMetadata {
   const others = Object.entries(withoutRecords(marks))
   const timeOf = (text: string): number => Number(parse(text)['at']) || 0
@@ -175,7 +188,10 @@ function printable(name: string): string {
   return /^[ -~]*$/.test(short) ? short : short.replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, '?')
 }
 
-/** Vault refuses characters that its own Unicode tables do not list as printable, so only ASCII is always safe. */
+/**
+ * Serializes a record as ASCII-only JSON, because Vault rejects characters that its Unicode tables do not list as
+ * printable.
+ */
 function asciiJson(record: object): string {
   const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
   return JSON.stringify(record).replaceAll(/[^ -~]/g, escaped)

@@ -1,25 +1,25 @@
 /**
- * The message about a secret that is written in clear. It never repeats the secret, and always says what to write
- * instead.
+ * Builds the error for a secret written in plaintext. The error never repeats the secret, and always shows what to
+ * write instead.
  */
 import type { Complaint, DocPath } from './messages.ts'
 
-/** `path` leads to the value: `projects.trading.connections.ibkr.password`. */
+/** Returns the error for the plaintext secret at `path`, such as `projects.trading.connections.ibkr.password`. */
 export function clearSecret(path: DocPath): Complaint {
   return {
     code: 'hub-clear-secret',
-    text: 'a secret may not be written here in clear text',
-    hint: `say where it comes from, for example  ${keyOf(path)}: { env: ${exampleName(path)} }`,
+    text: 'plaintext secrets are not allowed here',
+    hint: `use a reference instead, for example  ${keyOf(path)}: { env: ${exampleName(path)} }`,
   }
 }
 
-/** The last key of the path, in quotes where YAML needs them. */
+/** Returns the last key of the path, quoted if YAML requires it. */
 export function keyOf(path: DocPath): string {
   const key = String(path.at(-1) ?? '')
   return /^[\w.-]+$/.test(key) ? key : JSON.stringify(key)
 }
 
-/** A variable name that fits: `PROJECT_TRADING_IBKR_PASSWORD` for the password of that connection. */
+/** Suggests an environment variable name for the value at `path`, such as `PROJECT_TRADING_IBKR_PASSWORD`. */
 function exampleName(path: DocPath): string {
   const [top, owner, section, id] = path
   const last = path.length > 4 ? [path.at(-1)] : []

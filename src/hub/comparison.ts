@@ -1,4 +1,7 @@
-/** Puts what several environments have side by side. Pure: it gets digests and returns none. Also runs in the browser. */
+/**
+ * Compares entries across environments. Works on digests of the values and never returns a digest. Pure, and also runs
+ * in the browser.
+ */
 import type { Fingerprint } from '../base/sensitive/index.ts'
 import type { DeclaredEntry } from './hub.ts'
 
@@ -21,9 +24,12 @@ export interface Column {
 export interface ComparedEntry {
   readonly kind: Kind
   readonly id: string
-  /** One for each environment. Equal values have the same number, from 1. `left-out`: the overrides want it so. */
+  /**
+   * One cell per environment. Values are numbered from 1, and equal values share a number. `left-out` means that the
+   * environment's overrides exclude the entry.
+   */
   readonly cells: readonly (number | 'missing' | 'left-out')[]
-  /** The fields that are not equal wherever the entry is. */
+  /** The fields that differ between the environments that have the entry. */
   readonly differing: readonly string[]
 }
 
@@ -38,7 +44,10 @@ export interface EnvironmentComparison {
   readonly formatVersion: 1
   readonly environments: readonly string[]
   readonly entries: readonly ComparedEntry[]
-  /** For each secret that more than one environment has: all of its places, under whatever name. */
+  /**
+   * One group for each secret value that occurs in more than one environment, listing every field that contains the
+   * value.
+   */
   readonly sharedSecrets: readonly (readonly SecretPlace[])[]
 }
 

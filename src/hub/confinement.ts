@@ -1,10 +1,11 @@
 /**
- * Narrows the hub's policies for an environment with `confined: true`, where only Vault's administrator writes policies and
- * roles. Pure.
+ * Restricts the hub's policies for an environment with `confined: true`, where only the Vault administrator writes
+ * policies and roles. Pure.
  *
- * Invariant: outside the KV mount, a confined policy only reads the hub's policies and roles and uses their secret IDs. It
- * names each in full, because `plenum-a-*` also matches the names of the hub `a-b`, and it lists nothing of the whole Vault.
- * So the operator's stored policy is also the list of what the hub has in Vault.
+ * Invariant: outside the KV mount, a confined policy can only read the hub's policies and roles and manage their secret
+ * IDs. It grants no Vault-wide listing, and it refers to each policy and role by its full name, because `plenum-a-*`
+ * would also match the hub `a-b`. The operator's stored policy therefore doubles as the list of the hub's policies and
+ * roles.
  */
 import { mayRead, namePrefix, POLICIES, ROLES } from './access-policies.ts'
 import type { Hub, VaultTarget } from './hub.ts'
@@ -23,7 +24,7 @@ export function operatorName(hub: Pick<Hub, 'name'>): string {
   return `${namePrefix(hub)}operator`
 }
 
-/** The API paths of all policies and roles that the hub may have, the optional ones included. */
+/** Returns the API paths of all policies and roles that the hub can have, including optional ones. */
 export function ownPaths(hub: Hub, roles: readonly VaultRole[]): string[] {
   const timers = Object.values(TIMER).map((timer) => timerRoleName(hub, timer))
   const grants = grantsOf(hub).map((grant) => grantPolicy(hub, grant))
@@ -41,7 +42,10 @@ export function pendingRevocationsRule(hub: Hub): PolicyRule {
 
 const COMPARE = 'compare it'
 
-/** Drops every rule that it does not know to be harmless. `own` is from `ownPaths`; undefined leaves the rules as they are. */
+/**
+ * Drops every rule that is not known to be safe in a confined environment. `own` comes from `ownPaths`. If it is
+ * undefined, the rules are returned unchanged.
+ */
 export function confine(hub: Hub, own: readonly string[] | undefined, rules: readonly PolicyRule[]): PolicyRule[] {
   if (own === undefined) return [...rules]
   const known = new Set(own)
@@ -62,7 +66,7 @@ export function confine(hub: Hub, own: readonly string[] | undefined, rules: rea
       return [rule]
     if (!capabilities.includes('read')) return []
     if (!('exact' in path)) for (const one of own) if (one.startsWith(start)) readable.add(one)
-    // A policy of another layout is not among `own`, and is read to see that it is gone.
+    // A policy from another team layout is not in `own`, but must be readable to confirm that it was deleted.
     if ('exact' in path && (known.has(start) || start.startsWith(`${POLICIES}/${namePrefix(hub)}`))) readable.add(start)
     return []
   })
@@ -70,8 +74,8 @@ export function confine(hub: Hub, own: readonly string[] | undefined, rules: rea
 }
 
 /**
- * The operator's rules for the secret IDs of the hub's AppRole roles. It can only end those of `backup`, which reads other
- * teams' secrets, and of `renew`, which belongs to a cluster of Plenum's own.
+ * Returns the operator's rules for the secret IDs of the hub's AppRole roles. The operator can revoke but not issue
+ * secret IDs for `backup`, which reads other teams' secrets, and for `renew`, which is for Plenum's own clusters.
  */
 export function secretIdRules(hub: Hub, own: readonly string[]): PolicyRule[] {
   const notIssued = [TIMER.backup, TIMER.renew].map((timer) => `${ROLES}/${timerRoleName(hub, timer)}`)
@@ -97,7 +101,10 @@ export function secretIdRules(hub: Hub, own: readonly string[]): PolicyRule[] {
     })
 }
 
-/** The names that a stored policy has in full below `folder`, such as `sys/policies/acl`. */
+/**
+ * Returns the names directly under `folder`, such as `sys/policies/acl`, for which a stored policy has an exact-path
+ * rule.
+ */
 export function namesIn(policy: string, folder: string): string[] {
   const paths = [...policy.matchAll(/^path "([\w./-]+)\/([\w.-]+)" \{$/gm)]
   return [...new Set(paths.flatMap(([, parent, name = '']) => (parent === folder ? name : [])))]
@@ -105,7 +112,10 @@ export function namesIn(policy: string, folder: string): string[] {
 
 const LEFTOVER = 'no longer declared, and still to be deleted'
 
-/** Keeps these policies and roles visible to a plan until the administrator has deleted them. */
+/**
+ * Adds read rules for policies and roles that are no longer declared, so that `plan` sees them until the administrator
+ * deletes them.
+ */
 export function withLeftovers(policy: string, paths: readonly string[]): string {
   return paths.length === 0
     ? policy

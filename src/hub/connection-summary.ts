@@ -1,9 +1,9 @@
 /**
- * The type, host and port of a connection, for those who browse without reading its value. Pure, and also runs in the
- * browser.
+ * Summarizes a connection as its type, host and port, for users who browse entries without reading their values. Pure,
+ * and also runs in the browser.
  *
- * Invariant: a summary has no part of `host` but the scheme, the name of the server and its port, because the rest of a
- * URL may be a secret. Like a change record, a stored summary counts only for the version with its number and time.
+ * Invariant: a summary includes only the scheme, hostname and port of `host`, because the rest of a URL may be secret.
+ * Like a change record, a stored summary applies only to the version whose number and timestamp it contains.
  */
 import { isFalsy, type JsonObject, normalizeConnType } from '../airflow/connection.ts'
 import { isSecretHost } from '../airflow/detect/hosts.ts'
@@ -14,10 +14,10 @@ import { exactJsonText, type Json, type Sensitive, sensitive } from '../base/sen
 import { CHANGE_PREFIX, type CustomMetadata } from './marks.ts'
 import { parsePort } from './port.ts'
 
-/** A missing key means that the field is not set. */
+/** A connection's type, host and port. A key is absent if that field is not set. */
 export interface ConnectionSummary {
   readonly type?: string | undefined
-  /** Ends with `LEFT_OUT` if the field has more. */
+  /** The host. Ends with `LEFT_OUT` if part of the field was omitted. */
   readonly host?: string | undefined
   readonly port?: number | undefined
 }
@@ -36,8 +36,8 @@ interface Written {
 }
 
 /**
- * `before` is the summary that a merge patch applies to. Undefined if the connection is a URI that Airflow cannot read,
- * because any part of that may be the password.
+ * Summarizes a connection. If `data` is a merge patch, pass the previous summary as `before`. Returns undefined for a
+ * URI that Airflow cannot parse, because any part of it may be the password.
  */
 export function summarize(data: Sensitive<JsonObject>, before: ConnectionSummary = {}): ConnectionSummary | undefined {
   const record = JSON.parse(exactJsonText(data.reveal())) as JsonObject
@@ -56,12 +56,13 @@ export function summarize(data: Sensitive<JsonObject>, before: ConnectionSummary
 function summarizeUri(uri: string): ConnectionSummary | undefined {
   const fields = parseRecord(uri)
   if (fields !== undefined) return summarize(sensitive(fields as JsonObject))
-  // Without `://`, Airflow takes the start of `user:password@host` for a type.
+  // Require `://`. Without it, Airflow would read the start of `user:password@host` as the connection type.
   const [, afterScheme] = /^[\w+.-]+:\/\/(?:https?:\/\/)?(.*)$/s.exec(uri) ?? []
   const reading = readStoredConnection('', sensitive({ conn_uri: uri }), 'json')
   if (afterScheme === undefined || reading.kind !== 'connection') return undefined
   const { connType, host, port } = reading.connection
-  // With an `@` further on, what Airflow takes for the host may be the start of a password or token.
+  // If an `@` appears later in the URI, the part that Airflow reads as the host may be the start of a password or
+  // token.
   if (/^[^/?#]*[/?#].*@/s.test(afterScheme)) return { type: typeOf(connType), host: LEFT_OUT }
   return { type: typeOf(connType), host: hostOf(host), port: portOf(port) }
 }
@@ -84,12 +85,12 @@ function portOf(value: Json | undefined): number | undefined {
   return typeof value === 'string' || typeof value === 'number' ? parsePort(String(value)) : undefined
 }
 
-/** The key and value to add to the custom metadata. */
+/** Builds the custom metadata key and value that store a summary. */
 export function summaryRecord({ version, at }: Written, summary: ConnectionSummary): CustomMetadata {
   return { [KEY]: JSON.stringify({ v: FORMAT, version, at, ...summary }) }
 }
 
-/** Undefined if this version has none. */
+/** Reads the stored summary of a version, or returns undefined if it has none. */
 export function readSummaryRecord(marks: CustomMetadata, { version, at }: Written): ConnectionSummary | undefined {
   const stored = parseRecord(marks[KEY] ?? '')
   return stored?.['v'] === FORMAT && stored['version'] === version && stored['at'] === at
@@ -97,7 +98,7 @@ export function readSummaryRecord(marks: CustomMetadata, { version, at }: Writte
     : undefined
 }
 
-/** Anyone who may change an entry can write its summary. */
+/** Drops invalid fields from a stored summary, which anyone who can change the entry may have written. */
 export function checkedSummary({ type, host, port }: Readonly<Record<string, unknown>>): ConnectionSummary {
   return {
     type: typeof type === 'string' && TYPE.test(type) ? type : undefined,

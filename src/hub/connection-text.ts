@@ -1,7 +1,8 @@
 /**
- * Reads the URI or JSON of a new connection, as Airflow reads `AIRFLOW_CONN_…`, for `plenum add` and the web UI. Pure.
+ * Parses the URI or JSON of a new connection like Airflow parses `AIRFLOW_CONN_…`. Used by `plenum add` and the web UI.
+ * Pure.
  *
- * Invariant: no message repeats any part of the text.
+ * Invariant: messages never repeat any part of the input.
  */
 import { AirflowFormatError, numbersSurvive, parseConnectionJson, storedConnection } from '../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
@@ -13,7 +14,10 @@ export type TextReading =
   | { readonly fields: ReadonlyMap<string, Sensitive<Json>> }
   | { readonly problem: string; readonly hint: string }
 
-export const NO_TYPE = { problem: 'the connection has no conn_type', hint: 'use generic when no type fits' } as const
+export const NO_TYPE = {
+  problem: 'the connection has no conn_type',
+  hint: 'set conn_type, using generic if no other type fits',
+} as const
 
 export function readConnectionText(id: string, text: Sensitive<string>): TextReading {
   return text.reveal().trimStart().startsWith('{') ? readJsonText(id, text) : readUriText(id, text)
@@ -21,8 +25,8 @@ export function readConnectionText(id: string, text: Sensitive<string>): TextRea
 
 export function readUriText(id: string, uri: Sensitive<string>): TextReading {
   const reading = readUri(id, uri)
-  if (reading.kind !== 'fields') return { problem: `the text ${NO_URI}`, hint: reading.hint ?? URI_HINT }
-  return uri.reveal().includes('://') ? reading : { problem: `the text ${NO_URI}`, hint: URI_HINT }
+  if (reading.kind !== 'fields') return { problem: `the input ${NO_URI}`, hint: reading.hint ?? URI_HINT }
+  return uri.reveal().includes('://') ? reading : { problem: `the input ${NO_URI}`, hint: URI_HINT }
 }
 
 function readJsonText(id: string, text: Sensitive<string>): TextReading {
@@ -34,7 +38,7 @@ function readJsonText(id: string, text: Sensitive<string>): TextReading {
     return { fields: flattenData('connection', data) }
   } catch (error) {
     if (!(error instanceof AirflowFormatError)) throw error
-    const hint = 'a connection is like {"conn_type": "postgres", "port": 5432, "extra": {"sslmode": "require"}}'
+    const hint = 'use JSON such as {"conn_type": "postgres", "port": 5432, "extra": {"sslmode": "require"}}'
     return { problem: error.message, hint }
   }
 }

@@ -1,8 +1,8 @@
 /**
- * Splits a connection that plenum.yaml gives as a URI into the same fields that it could have been written with. The
- * URI is read as Airflow reads `AIRFLOW_CONN_…`.
+ * Splits a connection URI from plenum.yaml into the equivalent fields. The URI is parsed like Airflow parses
+ * `AIRFLOW_CONN_…`.
  *
- * Invariant: no message repeats a piece of the URI, except the name of a query parameter.
+ * Invariant: messages never repeat any part of the URI except the name of a query parameter.
  */
 import {
   AirflowFormatError,
@@ -15,7 +15,7 @@ import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { isTooDeep } from '../base/text/index.ts'
 import { flattenData } from './entry-data.ts'
 
-/** The field of a declared connection that holds a URI. */
+/** The name of the field that contains a declared connection's URI. */
 export const URI_FIELD = 'uri'
 
 export type UriReading =
@@ -30,7 +30,8 @@ export function readUri(id: string, uri: Sensitive<string>): UriReading {
     if (connection.connType === '' || isTooDeep(connection.extra?.reveal())) return { kind: 'unreadable' }
     const extra = uriExtraText(trimmed.reveal())
     const stored = storedConnection(connection)
-    // An object would change some numbers (1.0 to 1). `extra` then stays the text of one, which Airflow reads as well.
+    // Converting `extra` to an object would change some numbers (1.0 to 1). In that case keep it as a JSON string,
+    // which Airflow also accepts.
     const data = extra === undefined || numbersSurvive(extra) ? stored : stored.map((fields) => ({ ...fields, extra }))
     return { kind: 'fields', fields: flattenData('connection', data) }
   } catch (error) {
@@ -39,6 +40,6 @@ export function readUri(id: string, uri: Sensitive<string>): UriReading {
   }
 }
 
-/** Text for a message, after the name of what holds the URI. */
-export const NO_URI = 'does not hold a connection URI that Airflow can read'
-export const URI_HINT = 'type://login:password@host:port/schema?key=value, each part percent-encoded'
+/** The end of an error message. Prefix it with the name of the URI's source. */
+export const NO_URI = 'does not contain a valid Airflow connection URI'
+export const URI_HINT = 'use the format type://login:password@host:port/schema?key=value and percent-encode each part'

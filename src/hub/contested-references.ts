@@ -1,6 +1,7 @@
 /**
- * Finds the references that nothing in the files can attribute to a team: a project with its own file and no `allow`
- * list names a variable, file or Vault path that another project uses too. Only what was applied before tells whose it is.
+ * Finds contested references. A reference is contested if a project with its own file and no `allow` list uses an
+ * environment variable, file or Vault path that another project also uses. The files alone do not show which team owns
+ * the source, so ownership is decided by what was applied earlier.
  */
 import {
   ALLOW_KEY,
@@ -28,15 +29,21 @@ export interface ReferenceUse {
 }
 
 export interface Contest extends ReferenceUse {
-  /** The references of other projects to the same thing. */
+  /** Other projects' references to the same source. */
   readonly rivals: readonly ReferenceUse[]
-  /** Who else uses it, lists it under `allow`, or is declared in it: `project cranes`, `plenum.yaml`. */
+  /**
+   * The other parties that use the source, list it under `allow`, or are declared in the referenced file: `project
+   * cranes`, `plenum.yaml`.
+   */
   readonly others: readonly string[]
-  /** The name alone does not show that the reference is unchanged, because a link on its way may be new. */
+  /**
+   * True if the path goes through a symbolic link. The link may be new, so an unchanged path does not prove an
+   * unchanged target.
+   */
   readonly isIndirect: boolean
 }
 
-/** All `env`, `file` and `vault` references. */
+/** Returns all `env`, `file` and `vault` references of the entries. */
 export function referenceUses(entries: readonly DeclaredEntry[]): ReferenceUse[] {
   return entries.flatMap((entry) =>
     [...entry.fields].flatMap(([field, reference]) =>
@@ -45,7 +52,7 @@ export function referenceUses(entries: readonly DeclaredEntry[]): ReferenceUse[]
   )
 }
 
-/** The references that no `allow` list limits, in the own files of teams that are apart. */
+/** Returns the references in project files that no `allow` list restricts. Empty unless the hub has `teams: apart`. */
 export function unlistedUses(hub: Hub): ReferenceUse[] {
   if (hub.teams !== 'apart') return []
   const unlisted = new Set(hub.projects.flatMap(({ name, file, allow }) => (file && allow === undefined ? name : [])))
@@ -54,7 +61,7 @@ export function unlistedUses(hub: Hub): ReferenceUse[] {
   )
 }
 
-/** Those of `uses` that are contested. */
+/** Returns the references in `uses` that are contested. */
 export function contestsOf(sources: ResolveOptions, uses: readonly ReferenceUse[]): Contest[] {
   if (uses.length === 0) return []
   const { hub, files } = sources
@@ -62,7 +69,7 @@ export function contestsOf(sources: ResolveOptions, uses: readonly ReferenceUse[
   const keyOf = (one: SourceReference): string =>
     one.kind === 'file' ? fileKey(one.path) : `${one.kind}:${one.kind === 'env' ? variableKey(one.name) : one.path}`
   const byKey = new Map<string, ReferenceUse[]>()
-  // A reference that is refused anyway takes the name from nobody.
+  // Skip references that are rejected anyway, so that they do not conflict with other projects.
   for (const use of referenceUses(hub.entries))
     if (guardOf(sources).refusal(use.entry.project, use.reference) === undefined)
       append(byKey, keyOf(use.reference), use)
@@ -87,7 +94,7 @@ export function contestsOf(sources: ResolveOptions, uses: readonly ReferenceUse[
   })
 }
 
-/** A pattern that allows everything reserves nothing. */
+/** Checks whether a project's `allow` list reserves the referenced source. Catch-all patterns do not count. */
 function reserves(sources: ResolveOptions, { allow }: Project, reference: SourceReference): boolean {
   const narrow = (patterns: readonly string[] = []): string[] => patterns.filter((one) => !/^[*./]+$/.test(one))
   const listed = {
@@ -97,18 +104,18 @@ function reserves(sources: ResolveOptions, { allow }: Project, reference: Source
   return reference.kind === 'file' ? listsFile(sources, listed, reference.path) : listsVaultPath(listed, reference.path)
 }
 
-/** Whether both name the same variable, file or Vault path, letter for letter. */
+/** Checks whether two references specify exactly the same variable, file or Vault path. */
 export function isSameSource(a: SourceReference, b: SourceReference): boolean {
   return a.kind === b.kind && sourceName(a) === sourceName(b)
 }
 
-/** The refusal of a contested reference that is new. */
+/** Builds the error for a new reference that is contested. */
 export function contestRefusal(hub: Hub, contest: Contest): BrokenReference {
   const { entry, reference, others } = contest
   return brokenReference(contest, {
     code: 'plan-reference-contested',
     text: `new reference to ${describeReference(reference, hub)}, which is also used by ${others.slice(0, 3).join(', ')}`,
-    hint: `use another one, or let the hub's owner list it under projects.${entry.project}.allow.${ALLOW_KEY[reference.kind]} in plenum.yaml`,
+    hint: `use a different source, or ask the hub's owner to add this one to projects.${entry.project}.allow.${ALLOW_KEY[reference.kind]} in plenum.yaml`,
   })
 }
 

@@ -1,6 +1,6 @@
 /**
- * The variables and files that hold credentials of Plenum, Vault or the CI runner. Letter case is ignored, as GitHub
- * ignores it in the names of secrets and macOS in paths.
+ * Identifies the environment variables and files that contain Plenum, Vault or CI runner credentials. Matching is
+ * case-insensitive, because GitHub secret names and macOS paths are.
  */
 import { dirname, isAbsolute, join, sep } from 'node:path'
 import type { EnvSource } from './dotenv.ts'
@@ -14,14 +14,14 @@ const VARIABLES = [
   // GitHub Actions
   /^(?:GITHUB|GH|GITHUB_ENTERPRISE|GH_ENTERPRISE|ACTIONS_RUNTIME)_TOKEN$/,
   /^ACTIONS_(?:ID_TOKEN_REQUEST|RUNNER_INPUT)_/,
-  // GitLab CI. The URL of the repository contains the job's token.
+  // GitLab CI. The repository URL contains the job token.
   /^CI_(?:JOB_TOKEN|JOB_JWT(?:_V\d)?|BUILD_TOKEN|BUILD_REPO|REPOSITORY_URL|SERVER_TOKEN|SERVER_TLS_KEY_FILE)$/,
   /^CI_(?:REGISTRY|DEPLOY|DEPENDENCY_PROXY)_PASSWORD$/,
   /^DOCKER_AUTH_CONFIG$/,
   /^GIT_CONFIG_(?:PARAMETERS|VALUE_\d+)$/,
 ]
 
-/** Tested against a path in lower case, with `/` between its segments and at its end. */
+/** Patterns for credential paths. They are matched against a lower-case path with `/` separators and a trailing `/`. */
 const PATHS = [
   /^\/(?:proc|sys)\//,
   /^\/dev\/(?!null\/|shm\/)/,
@@ -37,7 +37,10 @@ const PATHS = [
   /^\/scripts-\d+-\d+\//,
 ]
 
-/** Variables that name a credential's file or folder, each with what follows its value. */
+/**
+ * Environment variables that point to credential files or folders. Each suffix is appended to the variable's value to
+ * form a path.
+ */
 const NAMED_BY: Readonly<Record<string, readonly string[]>> = {
   HOME: ['/.vault-token', '/.config/plenum'],
   XDG_CONFIG_HOME: ['/plenum'],
@@ -46,11 +49,14 @@ const NAMED_BY: Readonly<Record<string, readonly string[]>> = {
   PLENUM_IMPORT_TOKEN_FILE: [''],
   VAULT_CLIENT_KEY: [''],
   AWS_WEB_IDENTITY_TOKEN_FILE: [''],
-  // GitLab's runner stores the file variables of all teams there.
+  // The GitLab runner stores every team's file variables in `$CI_PROJECT_DIR.tmp`.
   CI_PROJECT_DIR: ['.tmp'],
 }
 
-/** Equal for names that a pipeline may fill from one secret: on GitHub, `GITHUB_X` comes from `PLENUM_GITHUB_X`. */
+/**
+ * Normalizes a variable name so that names that a pipeline may set from the same secret compare equal. On GitHub,
+ * `GITHUB_X` is set from `PLENUM_GITHUB_X`.
+ */
 export function variableKey(name: string): string {
   return name.toUpperCase().replace(/^PLENUM_(?=GITHUB_)/, '')
 }
@@ -62,7 +68,10 @@ export function isCredentialVariable(hub: Hub, name: string): boolean {
   )
 }
 
-/** Returns a test for absolute paths. Without a hub, it does not know the files that plenum.yaml names. */
+/**
+ * Returns a function that checks whether an absolute path is a credential file. Without `hub`, it does not recognize
+ * the files specified in plenum.yaml.
+ */
 export function credentialFileTest(env: EnvSource, files: HubFiles, hub?: Hub): (path: string) => boolean {
   const named = Object.entries(NAMED_BY).flatMap(([name, ends]) => {
     const value = env.get(name) ?? ''

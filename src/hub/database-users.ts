@@ -1,7 +1,7 @@
-/** What plenum.yaml alone says about which entries log in to a database as the same user. Pure. */
+/** Uses plenum.yaml alone to find the entries that may log in to a database as the same user. Pure. */
 import type { DeclaredEntry, Hub } from './hub.ts'
 
-/** Airflow's options that hold the URL of its own database. */
+/** The Airflow options that contain the URL of Airflow's own database. */
 export const DATABASE_OPTIONS: readonly string[] = [
   'database.sql_alchemy_conn',
   'database.sql_alchemy_conn_async',
@@ -9,7 +9,10 @@ export const DATABASE_OPTIONS: readonly string[] = [
   'celery.result_backend',
 ]
 
-/** Whether `other` is a connection or Airflow's database URL, and only its value can show that it has another user. */
+/**
+ * Checks whether `other`, a connection or Airflow's database URL, may use the same database user as `rotated`. If true,
+ * only its stored value can rule that out.
+ */
 export function mayShareUser(hub: Hub, rotated: DeclaredEntry, other: DeclaredEntry): boolean {
   const { by, users = [] } = rotated.rotate ?? {}
   if (other === rotated || (by !== 'postgres' && by !== 'mysql')) return false

@@ -1,4 +1,4 @@
-/** Finds where an entry and its fields are written: in which file, and below which keys. Pure. */
+/** Locates the file and key path where an entry and its fields are declared. Pure. */
 import type { Json } from '../base/sensitive/index.ts'
 import { SECTIONS } from './declare.ts'
 import { splitFieldPath } from './field-path.ts'
@@ -8,20 +8,20 @@ import { isMapping, valueAt } from './value.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
 
-/** Where the project declares the entry, or would. */
+/** Returns the location where the entry is, or would be, declared. */
 export function declarationPath(hub: Hub, entry: Named): WrittenPlace {
   const own = hub.projects.find(({ name }) => name === entry.project)?.file
   const keys = keysInProject(entry)
   return own === undefined ? { file: hub.file, keys: ['projects', entry.project, ...keys] } : { file: own, keys }
 }
 
-/** Where each environment overrides the entry, or would. */
+/** Returns, for each environment, the location where the entry is, or would be, overridden. */
 export function overridePaths({ overrides }: Hub, entry: Named): Map<string, WrittenPlace> {
   const below = [entry.project, ...keysInProject(entry)]
   return new Map([...(overrides ?? [])].map(([name, { file, keys }]) => [name, { file, keys: [...keys, ...below] }]))
 }
 
-/** The declaration or the override of the entry, whichever decides this field. */
+/** Returns the location that sets this field: the override if there is one for the field, otherwise the declaration. */
 export function decidingPath(hub: Hub, entry: DeclaredEntry, field: string): WrittenPlace {
   const override = isOverridden(entry, field) ? entry.override : undefined
   return (override && overridePaths(hub, entry).get(override.environment)) ?? declarationPath(hub, entry)
@@ -31,7 +31,10 @@ export function keysInProject({ kind, id, project }: Named): string[] {
   return [SECTIONS[kind], kind === 'secret' ? id.slice(project.length + 1) : id]
 }
 
-/** The keys from an entry as it is `written` to the value of a field, through `{ literal: … }` and the form that shares a variable. */
+/**
+ * Returns the key path from an entry's YAML (`written`) to a field's value. Descends into `{ literal: … }` and into the
+ * `value` key of a shared variable.
+ */
 export function valuePath({ kind, fields }: DeclaredEntry, written: Json, field: string): string[] {
   const keys: string[] = []
   const enter = (key: string, beside: readonly string[] = []): void => {

@@ -1,9 +1,9 @@
 /**
- * Adds entries whose values only Vault has to the text of plenum.yaml, each as `external: true`. `plenum import` uses
- * it. Entries of a project with a file of its own go into that file.
+ * Adds `external: true` declarations to plenum.yaml for entries whose values exist only in Vault. Used by `plenum
+ * import`. If a project has its own file, its entries are added there.
  *
- * Invariant: the new texts declare what the old ones did, the additions, and nothing else. This is checked by parsing
- * them before they are returned. Entries that cannot stand beside existing ones are left out and listed in `left`.
+ * Invariant: the edited files declare exactly what they did before, plus the additions. This is verified by parsing
+ * them before they are returned. Entries that conflict with existing ones are skipped and listed in `left`.
  */
 import { isSameJson, type Json } from '../base/sensitive/index.ts'
 import { type ParsedText, parseText, readDocument } from './document.ts'
@@ -12,7 +12,7 @@ import { isMapping, type Mapping } from './value.ts'
 import { type Branch, insertKeys, NotEditable } from './yaml-insert.ts'
 import { quotedText } from './yaml-quote.ts'
 
-/** `id` of a secret: `<project>/<name>`. Ids and projects are ones that a hub takes. */
+/** An entry to declare. The id and project name must be valid. The id of a service secret is `<project>/<name>`. */
 export type DeclaredAddition = Pick<DeclaredEntry, 'kind' | 'id' | 'project'> & {
   readonly sharedWith?: DeclaredEntry['sharedWith'] | undefined
 }
@@ -20,18 +20,18 @@ export type DeclaredAddition = Pick<DeclaredEntry, 'kind' | 'id' | 'project'> & 
 export interface DeclareOptions {
   /** The file's name, for messages. */
   readonly file: string
-  /** What a new file says about its hub. */
+  /** The hub settings to write if the file is new. */
   readonly hub: {
     readonly name: string
     readonly airflow: string
     readonly provider: string
-    /** Whether the versions are a guess: no source names them, or the sources disagree. */
+    /** True if the versions are guessed, because no source specifies them or the sources disagree. */
     readonly isGuess?: boolean
   }
   readonly entries: readonly DeclaredAddition[]
   /** The owner of each project, for projects that are not in the file yet. */
   readonly owners?: ReadonlyMap<string, string> | undefined
-  /** The projects that have a file of their own. */
+  /** The files of projects that have their own, by project name. */
   readonly projectFiles?: ReadonlyMap<string, ProjectText> | undefined
 }
 
@@ -43,15 +43,15 @@ export interface ProjectText {
 
 export interface Declaration {
   readonly text: string
-  /** `text`, as it was parsed for the check. */
+  /** The parsed form of `text`, reused from the verification. */
   readonly parsed: ParsedText
-  /** The new texts of projects' own files, by path. Files without an addition are left out. */
+  /** The new text of each changed project file, by path. */
   readonly projectTexts: ReadonlyMap<string, ParsedText>
-  /** `kind:id`. */
+  /** The added entries, as `kind:id`. */
   readonly added: readonly string[]
   /**
-   * Entries that the file could not hold: they differ only in case from one that has a value in the file, or lie below
-   * another entry. `kind:id`.
+   * The skipped entries, as `kind:id`. Each either differs only in case from an entry that has a value in the file, or
+   * has a path nested with another entry's.
    */
   readonly left: readonly string[]
 }
@@ -59,17 +59,17 @@ export interface Declaration {
 export class HubEditError extends Error {
   override readonly name = 'HubEditError'
   readonly code = 'hub-not-editable'
-  readonly hint = 'write the declarations to another file with --out, and copy them over by hand'
+  readonly hint = 'use --out to write the declarations to another file, then copy them over manually'
 
   constructor(file: string, why: string) {
-    super(`${file} cannot be extended in place: ${why}`)
+    super(`cannot add entries to ${file}: ${why}`)
   }
 }
 
 /**
- * `text` is that of plenum.yaml; undefined makes a new file. When at least one entry is given and the text was valid,
- * the result is valid.
- * @throws {HubEditError} where the text has no place for additions. Nothing is lost: it is as it was.
+ * Adds entries to `text`, the content of plenum.yaml, or creates a new file if `text` is undefined. The result is valid
+ * if the text was valid and there is at least one entry.
+ * @throws {HubEditError} if the entries cannot be inserted. Nothing is changed in that case.
  */
 export function declareEntries(text: string | undefined, options: DeclareOptions): Declaration {
   const base = text === undefined || isBlank(text) ? newHubText(text ?? '', options.hub) : text
@@ -99,11 +99,14 @@ function ownOf(project: string, { file, text }: ProjectText): OwnFile {
   return { file, text, plain: isBlank(text) ? {} : readPlain(parseText(text), file, project) }
 }
 
-/** `plain` is the data of the text. `project` is given for the project's own file. */
+/**
+ * Inserts `branch` into `text` and verifies the result. `plain` is the parsed data of `text`. Pass `project` for a
+ * project file.
+ */
 function edit(text: string, plain: Mapping, branch: Branch, file: string, project?: string): ParsedText {
   const parsed = parseText(inserted(text, branch, file))
   if (isSameJson(readPlain(parsed, file, project), grafted(plain, branch))) return parsed
-  throw new HubEditError(file, 'its layout is one that additions do not fit into')
+  throw new HubEditError(file, 'its YAML layout cannot be edited automatically')
 }
 
 function inserted(text: string, branch: Branch, file: string): string {
@@ -117,7 +120,7 @@ function inserted(text: string, branch: Branch, file: string): string {
 
 function readPlain(text: ParsedText, file: string, project?: string): Mapping {
   const { plain, findings } = readDocument(file, text, project === undefined ? [] : ['projects', project])
-  if (findings.errors.length > 0 || !isMapping(plain)) throw new HubEditError(file, 'it cannot be read as it is')
+  if (findings.errors.length > 0 || !isMapping(plain)) throw new HubEditError(file, 'it could not be parsed')
   return plain
 }
 
@@ -134,7 +137,7 @@ function external(sharedWith: DeclaredAddition['sharedWith']): string {
 }
 
 interface Additions {
-  /** By project. */
+  /** The additions, by project. */
   readonly tree: Map<string, Branch>
   readonly added: readonly string[]
   readonly left: readonly string[]
@@ -168,21 +171,21 @@ function additions(before: Mapping, own: ReadonlyMap<string, OwnFile>, { entries
   return { tree: new Map([...tree].map(([project, sections]) => [project, inOrder(sections)])), added, left }
 }
 
-/** Owner first, then connections, variables and secrets, as everywhere. */
+/** Sorts a project's sections into the standard order: owner, connections, variables, secrets. */
 function inOrder<Value>(sections: ReadonlyMap<string, Value>): Map<string, Value> {
   const order = ['owner', ...Object.values(SECTIONS)]
   return new Map([...sections].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)))
 }
 
 /**
- * The entries that a hub declares, by `kind:id`. Tells which new ones could not stand beside them
- * (`rules/collisions.ts`).
+ * Tracks a hub's declared entries by `kind:id` and detects new entries that would collide with them (see
+ * `rules/collisions.ts`).
  */
 class Declarations {
   readonly #addresses = new Set<string>()
-  /** Entries to which plenum.yaml gives a value, in lower case. Only external ones may differ in case alone. */
+  /** The non-external entries, in lower case. Only external entries may have ids that differ only in case. */
   readonly #valued = new Set<string>()
-  /** Folders that some entry lies in. */
+  /** The folders that contain at least one entry. */
   readonly #above = new Set<string>()
 
   constructor(projects: Mapping) {
@@ -218,7 +221,10 @@ class Declarations {
   }
 }
 
-/** Names of secrets may differ in case alone: they are no environment variables. */
+/**
+ * Lower-cases an address for comparison. Service secrets stay case-sensitive, because they are not environment
+ * variables.
+ */
 function caseless(address: string): string {
   return address.startsWith('secret:') ? address : address.toLowerCase()
 }
@@ -231,7 +237,7 @@ function foldersOf(address: string): string[] {
   return folders
 }
 
-/** The data that the text has to have after the additions. */
+/** Returns the data that the file must contain after `branch` is added. */
 function grafted(plain: Json | undefined, branch: Branch): Json {
   const mapping: Record<string, Json> = { ...(isMapping(plain) ? plain : {}) }
   for (const [key, value] of branch) {
@@ -246,7 +252,7 @@ function plainOf(written: string): Json {
   return /^["{]/.test(written) ? (parseText(written).document.toJS() as Json) : written
 }
 
-/** Nothing in it but comments. */
+/** Checks whether the text contains only comments and blank lines. */
 function isBlank(text: string): boolean {
   return text
     .replace(/^\uFEFF/, '')
@@ -254,26 +260,26 @@ function isBlank(text: string): boolean {
     .every((line) => /^\s*(?:#|$)/.test(line))
 }
 
-const GUESS = '# This is a guess: `airflow version` and `airflow providers list` tell what is right.\n'
+const GUESS = '# This is a guess. Check the versions with `airflow version` and `airflow providers list`.\n'
 
 function newHubText(above: string, { name, airflow, provider, isGuess = false }: DeclareOptions['hub']): string {
   const head = above === '' || above.endsWith('\n') ? above : `${above}\n`
-  return `${head}# The secrets of this hub: where they come from, and who reads them. \`plenum plan\` shows what would change,
-# \`plenum apply\` does it, \`plenum verify\` reads everything as Airflow does.
+  return `${head}# The secrets of this hub: where they come from and who reads them. Run \`plenum plan\` to preview changes,
+# \`plenum apply\` to apply them, and \`plenum verify\` to check that Airflow can read every entry.
 version: 1
 hub: ${quotedText(name)}
 
-# The Airflow that reads the secrets, and its apache-airflow-providers-hashicorp.
+# The versions of Airflow and apache-airflow-providers-hashicorp that read the secrets.
 ${isGuess ? GUESS : ''}airflow:
   version: ${JSON.stringify(airflow)}
   provider: ${JSON.stringify(provider)}
 
-# Where the hub lives; chosen with -e. \`embedded\` is the server that \`plenum up\` starts. For another Vault:
+# Each environment's Vault, selected with -e. \`embedded\` is the server that \`plenum up\` starts. For another Vault:
 #   prod: { vault: { address: https://vault.example.com:8200 } }
 environments:
   dev: { vault: embedded }
 
-# \`external: true\`: Vault has the value and nothing else does. To let this file say where a value comes from, write
+# \`external: true\` means that the value is stored only in Vault. To specify its source here, declare the
 # fields instead, for example  { conn_type: http, host: api.example.com, password: { env: API_PASSWORD } }
 projects: {}
 `

@@ -1,4 +1,6 @@
-/** Recognises a policy that holds a revocation. Apart from `denials.ts`, because the web UI cannot bundle zod. */
+/**
+ * Recognises a policy that contains a revocation. Kept separate from `denials.ts` because the web UI cannot bundle zod.
+ */
 export const REVOCATION_HEAD = '# revoked by plenum: '
 
 export function hasDenial(policy: string | undefined): boolean {

@@ -1,9 +1,10 @@
 /**
- * What `plenum revoke` appends to a policy: a block of rules that deny, under a line that says why. The block is the only
- * record of a revocation, so whoever may replace a policy can also see that it must not. Pure.
+ * Reads and writes the block that `plenum revoke` appends to a policy: deny rules under a header line that identifies
+ * the revocation. The block is the only record of a revocation, so any client that can replace the policy can also see
+ * that it is revoked. Pure.
  *
- * Vault obeys the most specific rule alone, and `deny` wins only among rules of the same path. So a block names exact
- * paths, or repeats the very patterns that allow.
+ * Vault applies only the most specific rule, and `deny` wins only among rules for the same path. A block therefore
+ * lists exact paths, or repeats the exact patterns of the rules that allow access.
  */
 import { z } from 'zod'
 import { REVOCATION_HEAD } from './denial-mark.ts'
@@ -11,11 +12,11 @@ import { REVOCATION_HEAD } from './denial-mark.ts'
 export interface Denial {
   /** What was revoked: `project:trading`, `role:ci`, `person:analyst`, `connection:broker`. */
   readonly of: string
-  /** The holders of the policy have lost everything, and not only some entries. */
+  /** True if the policy's holders lost all access, and false if only some entries were revoked. */
   readonly isWhole: boolean
-  /** Unix ms, by Vault's clock. */
+  /** The time of the revocation in Unix ms, according to Vault's clock. */
   readonly at: number
-  /** When the last token ends that could not be revoked. Absent until the credentials have been ended. */
+  /** When the last token that could not be revoked expires. Absent until the credentials have been revoked. */
   readonly safeAt?: number | undefined
 }
 
@@ -33,12 +34,15 @@ class DenialFormatError extends Error {
   readonly code = 'revocation-format'
 }
 
-/** @throws {Error} for a block that was damaged, or written by a newer version */
+/** Returns the revocations in a policy. @throws {Error} if a block is damaged or was written by a newer version */
 export function denialsIn(policy: string | undefined): Denial[] {
   return [...(policy ?? '').matchAll(BLOCK)].map(([, head = '']) => denialFrom(head))
 }
 
-/** Takes the place of an earlier block of the same revocation, and keeps its rules. `patterns` are in Vault's own form. */
+/**
+ * Appends a revocation block to a policy. An earlier block for the same revocation is replaced, but its rules are kept.
+ * `patterns` use Vault's path syntax.
+ */
 export function withDenial(policy: string, denial: Denial, patterns: readonly string[]): string {
   const earlier = [...policy.matchAll(BLOCK)].flatMap(([block, head = '']) =>
     denialFrom(head).of === denial.of ? block.split('\n').filter((line) => line.startsWith('path ')) : [],
@@ -49,7 +53,7 @@ export function withDenial(policy: string, denial: Denial, patterns: readonly st
   return [withoutDenials(policy, denial.of).trimEnd(), '', head, ...rules, END, ''].join('\n')
 }
 
-/** Without the block of one revocation. Default: without all. */
+/** Removes the block of the revocation `of` from a policy, or all revocation blocks if `of` is omitted. */
 export function withoutDenials(policy: string, of?: string): string {
   return policy.replaceAll(BLOCK, (block, head: string) =>
     of === undefined || denialFrom(head).of === of ? '' : block,
@@ -61,6 +65,8 @@ function denialFrom(head: string): Denial {
     const { of, isWhole, at, safeAt } = STORED.parse(JSON.parse(head))
     return { of, isWhole, at, safeAt }
   } catch (cause) {
-    throw new DenialFormatError('a policy of the hub has a revocation that is not of format 1', { cause })
+    throw new DenialFormatError('a hub policy contains a revocation in an unsupported format (expected format 1)', {
+      cause,
+    })
   }
 }

@@ -1,9 +1,9 @@
-/** The keys by which an environment differs from the others. `overrides.ts` checks and applies them. */
+/** Schema of the per-environment keys `env_files` and `overrides`. `overrides.ts` validates and applies them. */
 import { z } from 'zod'
 
 const entries = {
   type: 'object',
-  description: 'By id: the fields that differ, a whole entry, or null for none.',
+  description: 'Overrides by entry id: the fields that differ, a complete entry, or null to exclude the entry.',
 } as const
 
 export const DIFFERENCES: {
@@ -14,14 +14,14 @@ export const DIFFERENCES: {
     .array(z.string().min(1))
     .optional()
     .meta({
-      description: "The files for env references in this environment, in place of the hub's env_files.",
+      description: "The env files for this environment's env references. Replaces the hub's env_files.",
       examples: [['.env.prod']],
     }),
   overrides: z
     .unknown()
     .optional()
     .meta({
-      description: 'What differs in this environment, by project, or the path of a file that has it.',
+      description: 'Overrides for this environment by project, or the path of a file that contains them.',
       type: ['object', 'string'],
       additionalProperties: {
         type: 'object',

@@ -1,11 +1,11 @@
 /**
- * Parses YAML text into plain JSON data, and knows the position of everything in it.
+ * Parses YAML into plain JSON data and tracks the position of every key and value.
  *
- * Invariant: the result is JSON (no dates, no infinities, no numbers that lost digits, no aliases, all keys are texts),
- * or there is an error at the position that is not. Messages of the YAML library are not passed on: they may quote the
- * file.
+ * Invariant: the result is valid JSON (no dates, infinities, aliases, non-string keys or numbers that lost digits), or
+ * an error is reported at the offending position. The YAML library's own messages are never shown, because they may
+ * quote the file.
  *
- * The format is YAML 1.2 core. Anchors and aliases work; merge keys (`<<`) do not.
+ * The format is YAML 1.2 core. Anchors and aliases are supported, but merge keys (`<<`) are not.
  */
 import {
   type Document,
@@ -28,47 +28,47 @@ import { describeSyntaxError } from './syntax-errors.ts'
 import { isTextPlace } from './text-places.ts'
 
 export interface HubDocument {
-  /** Undefined when the text is not YAML, or has something that JSON has not. */
+  /** The parsed data. Undefined if the text is invalid YAML or cannot be represented as JSON. */
   readonly plain: Json | undefined
-  /** The errors and warnings about the file. Later checks add theirs. */
+  /** The file's errors and warnings. Later checks add to them. */
   readonly findings: Findings
-  /** The position of the key or value, or of the nearest thing around it. */
+  /** Returns the position of a key or value, falling back to the nearest enclosing node. */
   locate(spot: Spot): Position
   /** Whether the file has a value at this path, even if it is of the wrong type. */
   has(path: DocPath): boolean
-  /** The projects that have a file of their own, with its absolute path. */
+  /** The absolute path of each project file, by project name. */
   readonly projectFiles: ReadonlyMap<string, string>
-  /** The projects whose files were left out. Undefined when all were read. */
+  /** The projects whose files were skipped. Undefined if all files were read. */
   readonly unread?: ReadonlySet<string> | undefined
-  /** As in `Hub`. */
+  /** The entries that the environment's overrides exclude, as `kind:id`. */
   readonly leftOut?: ReadonlySet<string>
-  /** The hub's own `env_files`, where those of an environment may have replaced them in `plain`. */
+  /** The hub's top-level `env_files`. In `plain`, an environment's `env_files` may have replaced them. */
   readonly hubEnvFiles?: readonly string[]
-  /** The override that was laid over the entry at this path. */
+  /** Returns the override that was applied to the entry at this path. */
   readonly overrideAt?: (path: DocPath) => Override | undefined
 }
 
 const NO_FILES: ReadonlyMap<string, string> = new Map()
 
-/** Far beyond any hub; keeps aliases from multiplying into gigabytes. */
+/** Stops aliases from expanding into gigabytes. Far more nodes than any real hub has. */
 const MAX_NODES = 1_000_000
 
-/** A text as the YAML library has parsed it. Several readers share it, so none may change it. */
+/** A text and its parsed YAML document. It is shared between callers and must not be modified. */
 export interface ParsedText {
   readonly text: string
   readonly document: Document.Parsed
   readonly lines: LineCounter
 }
 
-/** Parses a text. This is the slow part of reading, so a text that is read twice is parsed once. */
+/** Parses YAML. This is the slow step of loading, so callers that read a text twice should reuse the result. */
 export function parseText(text: string): ParsedText {
   const lines = new LineCounter()
-  // Duplicate keys are found in `#map`: the library would compare each key with all others of its mapping.
+  // `#map` detects duplicate keys instead, because the library's check compares every pair of keys in a mapping.
   const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false, prettyErrors: false })
   return { text, document, lines }
 }
 
-/** `above` is the path in plenum.yaml that the text stands for: that of a project, for the project's own file. */
+/** Converts parsed YAML to a `HubDocument`. For a project file, `above` is the project's key path in plenum.yaml. */
 export function readDocument(file: string, { text, document, lines }: ParsedText, above: DocPath = []): HubDocument {
   const root: Node | undefined = document.contents ?? undefined
   const positionOf = (offset: number): Position => {
@@ -80,7 +80,8 @@ export function readDocument(file: string, { text, document, lines }: ParsedText
   const findings = new Findings(locate)
   const broken = [...document.errors, ...document.warnings]
   const odd = broken.length === 0 ? undefined : noBreakSpace(text)
-  // After a value, the parser takes a line that begins with a tab for more of that value, and blames the line above.
+  // The parser treats a tab-indented line as a continuation of the previous value, and reports the error on the wrong
+  // line.
   const tab = broken.some(({ code }) => code === 'MULTILINE_IMPLICIT_KEY') ? text.search(/^\t+[^\s#]/m) : -1
   if (odd !== undefined) findings.errorAt(positionOf(odd), [], NO_BREAK_SPACE)
   else if (tab !== -1) findings.errorAt(positionOf(tab), [], describeSyntaxError('TAB_AS_INDENT'))
@@ -115,21 +116,21 @@ class NodeReader {
     this.#path = [...above]
   }
 
-  /** Whether something in the file has no counterpart in JSON, so that it is missing in the data. */
+  /** True if part of the file cannot be represented as JSON and is therefore missing from the data. */
   get isRefused(): boolean {
     return this.#isRefused
   }
 
   read(node: Node | null | undefined): Json {
     if (node === null || node === undefined || this.#nodes > MAX_NODES) return null
-    const target = this.#index.meet(node)
-    if (target === undefined) return this.#refuse('this alias has no anchor above it')
-    if (this.#open.has(target)) return this.#refuse('this alias is inside the value that it refers to')
-    if (this.#path.length > DEEPEST) return this.#refuse(`this is nested deeper than ${DEEPEST} levels`)
+    const target = this.#index.visit(node)
+    if (target === undefined) return this.#refuse('this YAML alias refers to an anchor that is not defined above it')
+    if (this.#open.has(target)) return this.#refuse('this YAML alias is inside the value that it refers to')
+    if (this.#path.length > DEEPEST) return this.#refuse(`this value is nested more than ${DEEPEST} levels deep`)
     const before = this.#nodes
     const known = this.#done.get(target)
     this.#nodes += known === undefined ? 1 : known.nodes
-    if (this.#nodes > MAX_NODES) return this.#refuse('aliases make this file too large')
+    if (this.#nodes > MAX_NODES) return this.#refuse('the file is too large after expanding its YAML aliases')
     if (known !== undefined) return known.value
     if (isScalar(target)) return this.#scalar(target)
     this.#open.add(target)
@@ -154,21 +155,21 @@ class NodeReader {
     const plain: Record<string, Json> = {}
     const slots = this.#index.slotsOf(map)
     for (const { key, value } of map.items as Pair<Node, Node | null>[]) {
-      this.#index.meet(key)
+      this.#index.visit(key)
       const name = keyText(key)
       if (name === undefined || name === '__proto__') {
         this.#isRefused = true
         this.#findings.errorAt(this.#start(key), [...this.#path], BAD_KEY)
       } else if (value === null) {
-        // The message does not name the key, which is mostly the rest of a value with a comma in it.
+        // The message omits the key, because it is usually the rest of an unquoted value that contains a comma.
         const isGlued = isScalar(key) && key.type === 'PLAIN' && name.includes(':')
         this.#findings.errorAt(this.#start(key), [...this.#path], isGlued ? NO_BLANK : NO_COLON)
       } else if (slots.get(name)?.key === key) {
         plain[name] = this.#below(name, value)
       } else {
         const { line } = this.#start(slots.get(name)?.key)
-        const text = `this key is written twice in its mapping; the first is in line ${line}`
-        const complaint = { code: 'hub-duplicate-key', text, hint: 'remove one of the two' } as const
+        const text = `duplicate key: first defined on line ${line}`
+        const complaint = { code: 'hub-duplicate-key', text, hint: 'remove one of the duplicate keys' } as const
         this.#findings.errorAt(this.#start(key), [...this.#path, name], complaint)
       }
     }
@@ -183,12 +184,12 @@ class NodeReader {
     const { value } = scalar
     if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value
     if (typeof value !== 'number')
-      return this.#refuse('this is no text, number, true, false or null', 'put it in quotes')
+      return this.#refuse('unsupported value: expected a string, number, boolean or null', 'put the value in quotes')
     if (scalar.source !== undefined && isTextPlace(this.#path)) return scalar.source
     const complaint = numberComplaint(value, scalar.source ?? '')
     if (complaint === undefined) return value
     const { text, lossy } = complaint
-    const hint = 'put it in quotes to keep it as it is written'
+    const hint = 'put the value in quotes to store it exactly as written'
     const spot = { path: [...this.#path], on: 'value' } as const
     this.#findings[lossy ? 'error' : 'warning'](spot, { code: 'hub-number', text, hint })
     return lossy ? 0 : value
@@ -203,34 +204,34 @@ class NodeReader {
 
 const NO_BREAK_SPACE: Complaint = {
   code: 'hub-yaml',
-  text: 'this is a no-break space, which YAML reads as a letter',
-  hint: 'write a normal space instead',
+  text: 'found a no-break space, which YAML does not treat as whitespace',
+  hint: 'replace it with a regular space',
 }
 const NO_COLON: Complaint = {
   code: 'hub-yaml',
-  text: 'no colon follows this key',
-  hint: 'inside of { } a text with a comma in it needs quotes',
+  text: 'missing colon after this key',
+  hint: 'inside { }, put quotes around any value that contains a comma',
 }
-const BAD_KEY: Complaint = { code: 'hub-yaml', text: 'this cannot be a key', hint: 'write a plain name' }
-/** `{env:NAME}` is one key to YAML, and has no value. */
+const BAD_KEY: Complaint = { code: 'hub-yaml', text: 'invalid key', hint: 'use a plain name as the key' }
+/** The error for `{env:NAME}`, which YAML parses as a single key with no value. */
 const NO_BLANK: Complaint = {
   code: 'hub-yaml',
-  text: 'a space is missing after the colon, so all of this is read as a key',
+  text: 'missing space after the colon, so YAML reads the key and value as one key',
   hint: 'write { env: NAME }, not { env:NAME }',
 }
 
 interface NumberComplaint {
   readonly text: string
-  /** Whether reading has lost what was written. */
+  /** True if parsing lost part of the written number. */
   readonly lossy: boolean
 }
 
 function numberComplaint(value: number, source: string): NumberComplaint | undefined {
-  if (!Number.isFinite(value)) return { text: 'infinity and "not a number" cannot be stored', lossy: true }
+  if (!Number.isFinite(value)) return { text: 'infinity and NaN cannot be stored', lossy: true }
   if (Number.isInteger(value) && !Number.isSafeInteger(value)) {
-    return { text: 'this number has more digits than can be kept', lossy: true }
+    return { text: 'this number has too many digits to be stored exactly', lossy: true }
   }
   if (String(value) === source) return undefined
-  // `007`, `1.10`, `0x1F`: YAML reads a number, and what was meant may be a text.
-  return { text: 'this is read as a number and not stored the way it is written', lossy: false }
+  // YAML reads `007`, `1.10` and `0x1F` as numbers, but the author may have meant strings.
+  return { text: 'this value is parsed as a number and will not be stored exactly as written', lossy: false }
 }

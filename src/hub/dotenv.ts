@@ -1,45 +1,47 @@
 /**
- * Parses `.env` files as python-dotenv 1.2.4 does, so that a value is the same here as in the hub's own code.
+ * Parses `.env` files like python-dotenv 1.2.4, so that Plenum reads the same values as the hub's own code.
  *
- * - `KEY=value`, `export KEY=value`, `KEY = value`, `'KEY'=value`; a key alone sets nothing. The last of several wins.
- * - Unquoted: to the end of the line; a `#` after a blank begins a comment; blanks at both ends are dropped.
- * - 'single': taken as it is, over several lines too; only `\\` and `\'` are escapes.
- * - "double": escapes `\\ \' \" \a \b \f \n \r \t \v`, over several lines too.
- * - `${NAME}` and `${NAME:-default}` in unquoted and double-quoted values: the process environment, then what stands
- *   above in the file, then the default, else nothing. A `$NAME` without braces stays as it is.
+ * - Accepts `KEY=value`, `export KEY=value`, `KEY = value` and `'KEY'=value`. A bare key sets nothing. The last
+ *   assignment wins.
+ * - Unquoted values run to the end of the line and are trimmed. A `#` after a space starts a comment.
+ * - Single-quoted values are literal and may span lines. The only escapes are `\\` and `\'`.
+ * - Double-quoted values may span lines and support the escapes `\\ \' \" \a \b \f \n \r \t \v`.
+ * - `${NAME}` and `${NAME:-default}` are expanded in unquoted and double-quoted values, using the process environment,
+ *   then earlier lines, then the default, then the empty string. `$NAME` without braces is not expanded.
  *
- * Nothing is executed. One difference from python-dotenv, on purpose: it expands `${NAME}` in single quotes as well,
- * which garbles passwords that hold a `${`; here single quotes keep what is in them.
+ * Nothing is executed. There is one deliberate difference: python-dotenv also expands `${NAME}` in single quotes, which
+ * corrupts passwords that contain `${`. This parser does not.
  *
- * Invariant: values are wrapped as soon as they are read, and a problem names its line and never its text.
+ * Invariant: values are wrapped in `Sensitive` as soon as they are read, and problems report a line's number but never
+ * its content.
  */
 import { CONTROL_ESCAPES } from '../base/text/escapes.ts'
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 
 export interface DotenvValue {
   readonly value: Sensitive<string>
-  /** Starts at 1. */
+  /** The 1-based line number. */
   readonly line: number
-  /** The last line of a quoted value that has several; otherwise the same as `line`. */
+  /** The last line of a multi-line quoted value. Otherwise the same as `line`. */
   readonly lastLine: number
-  /** Lines above that set the same name and are overridden. */
+  /** The earlier lines that set the same name and are overridden by this one. */
   readonly earlier: readonly number[]
-  /** Where each `${NAME}` in the value got its text, in order. */
+  /** The source of each `${NAME}` expansion in the value, in order. */
   readonly references: readonly DotenvReference[]
-  /** The assignments above that `references` took their text from. A later line may have replaced them. Default: none. */
+  /** The earlier assignments that `references` expanded to, even if a later line overrides them. Default: none. */
   readonly expands?: readonly DotenvValue[]
 }
 
 export interface DotenvReference {
   readonly name: string
   readonly from: 'environment' | 'file' | 'default' | 'nowhere'
-  /** Whether it was replaced by the empty string. */
+  /** True if the reference expanded to an empty string. */
   readonly isEmpty: boolean
 }
 
 /**
- * A line that cannot be read. It is reported without a variable's name, because it may continue the value of a line
- * above.
+ * A line that cannot be parsed. It is reported without a variable name, because the line may be part of a previous
+ * line's value.
  */
 export interface DotenvProblem {
   readonly line: number
@@ -48,23 +50,25 @@ export interface DotenvProblem {
 
 export interface Dotenv {
   readonly values: ReadonlyMap<string, DotenvValue>
-  /** Lines that python-dotenv would skip, too. */
+  /** The unparsable lines, which python-dotenv would also skip. */
   readonly problems: readonly DotenvProblem[]
-  /** Lines with a name alone. They set nothing, and remove the value that a line above gave to this name. */
+  /** The lines that have a name but no `=`. Such a line unsets any earlier value of that name. */
   readonly bare: readonly number[]
 }
 
 const EXPORT = /(?:export[^\S\r\n]+)?/y
-/** The key (quoted or not) and, where there is one, the equals sign with the blanks behind it. */
+/** Matches the key, quoted or not, and the optional equals sign with any spaces after it. */
 const NAME = /(?:'(?<quoted>[^']+)'|(?<bare>(?!')[^\s=#]+))[^\S\r\n]*(?<equals>=[^\S\r\n]*)?/y
-/** A backslash takes the next character with it, so that `\\` at the end does not hide the closing quote. */
+/**
+ * Matches a single-quoted value. Escapes are consumed in pairs, so that a final `\\` does not escape the closing quote.
+ */
 const SINGLE_QUOTED = /'(?<inner>[^'\\]*(?:\\[^][^'\\]*)*)'/y
 const DOUBLE_QUOTED = /"(?<inner>[^"\\]*(?:\\[^][^"\\]*)*)"/y
 const LINE = /[^\r\n]*/y
 const COMMENT_AND_END = /[^\S\r\n]*(?:#[^\r\n]*)?(?:\r\n|[\r\n]|$)/y
 const SPACE = /\s*/y
 
-/** `env` is the process environment, for `${NAME}`. */
+/** Parses a `.env` file. `env` is the process environment, used to expand `${NAME}`. */
 export function parseDotenv(text: string, env: EnvSource): Dotenv {
   const values = new Map<string, DotenvValue>()
   const problems: DotenvProblem[] = []
@@ -100,7 +104,7 @@ export function parseDotenv(text: string, env: EnvSource): Dotenv {
   }
 }
 
-/** Every variable whose text is part of the value, directly or through another. */
+/** Returns the names of all variables that are expanded into the value, directly or indirectly. */
 export function expandedNames(value: DotenvValue): string[] {
   const all = new Set([value])
   for (const one of all) for (const above of one.expands ?? []) all.add(above)
@@ -118,9 +122,9 @@ type Statement =
   | { readonly kind: 'bare'; readonly key: string }
   | { readonly kind: 'problem'; readonly text: string }
 
-const NO_ASSIGNMENT = 'this line is not KEY=value and is skipped'
-const UNCLOSED = 'a quote is opened here and never closed; this line is skipped'
-const BEHIND_QUOTE = 'there is text after the closing quote; this line is skipped'
+const NO_ASSIGNMENT = 'skipped this line: expected KEY=value'
+const UNCLOSED = 'skipped this line: missing closing quote'
+const BEHIND_QUOTE = 'skipped this line: unexpected text after the closing quote'
 
 function readStatement(reader: DotenvScanner): Statement {
   reader.read(EXPORT)
@@ -149,7 +153,7 @@ function readValue(reader: DotenvScanner, first: string, afterBlank: boolean): s
       return inner?.replace(/\\([\\'"abfnrtv])/g, (_, letter: string) => CONTROL_ESCAPES.get(letter) ?? letter)
     }
     case '#':
-      // `KEY= # comment` is empty; `KEY=#text` is the text with its sign.
+      // `KEY= # comment` has an empty value, but `KEY=#text` has the value `#text`.
       return afterBlank ? '' : readUnquoted(reader)
     default:
       return readUnquoted(reader)
@@ -191,9 +195,8 @@ interface WrittenReference {
 }
 
 /**
- * Finds `${NAME}` and `${NAME:-fallback}`, from left to right. The positions of the next brace and colon are kept: a
- * regular expression would search for them anew from every `${`, and a line with thousands that are never closed would
- * take a minute.
+ * Finds `${NAME}` and `${NAME:-fallback}` from left to right. Caches the positions of the next brace and colon, because
+ * a regular expression would rescan from every `${` and take a minute on a line with thousands of unclosed ones.
  */
 function* referencesIn(value: string): Generator<WrittenReference> {
   let [brace, colon, at] = [-1, -1, 0]
@@ -216,7 +219,7 @@ function* referencesIn(value: string): Generator<WrittenReference> {
   }
 }
 
-/** Reads a text from start to end with sticky regular expressions, and counts its lines. */
+/** Scans a string with sticky regular expressions and tracks the line number. */
 class DotenvScanner {
   readonly #text: string
   #offset = 0
@@ -249,7 +252,7 @@ class DotenvScanner {
   }
 }
 
-/** The process environment only. */
+/** Provides the variables of the process environment, without env files. */
 export interface EnvSource {
   get(name: string): string | undefined
 }

@@ -1,16 +1,16 @@
 /**
- * The keys of plenum.yaml that may have nothing after their colon. Pure.
+ * Defines which keys in plenum.yaml may have an empty value. Pure.
  *
- * Keys such as `password`, `teams` or an environment's `env_files` are not among them: there, reading a forgotten value
- * as "left out" would change what is stored or who can read it.
+ * Keys such as `password`, `teams` and an environment's `env_files` may not. Treating a forgotten value as omitted
+ * would change what is stored or who can read it.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { isMapping } from './value.ts'
 
 export interface EmptyKey {
-  /** What an empty value stands for. Absent: it is an error. */
+  /** How an empty value is interpreted. If absent, an empty value is an error. */
   readonly means?: 'left out' | 'no keys'
-  /** By key; `*` is any key. */
+  /** The rules for child keys. `*` matches any key. */
   readonly below?: Readonly<Record<string, EmptyKey>>
 }
 
@@ -40,7 +40,7 @@ export const EMPTY_IN_HUB: EmptyKey = {
   },
 }
 
-/** Replaces each empty value by what it stands for. */
+/** Removes each permitted empty key, or replaces its value with an empty mapping, according to the rules. */
 export function withoutEmptyKeys(plain: Json, { below }: EmptyKey = EMPTY_IN_HUB): Json {
   if (below === undefined || !isMapping(plain)) return plain
   return Object.fromEntries(

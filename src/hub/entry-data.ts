@@ -1,13 +1,13 @@
 /**
- * Converts the fields of an entry, by dotted name, to the data that Vault stores for it, and back.
+ * Converts between an entry's fields, keyed by dotted name, and the data stored in Vault.
  *
  *   connection  {"conn_type": "http", "port": 443, "extra": {"a": {"b": 1}}}  <->  conn_type, port, extra.a.b
  *   variable    {"value": "..."}                                              <->  value
  *   secret      {"binance": "...", "x.y": "..."}                              <->  binance, x\.y
  *
- * Only `extra` is taken apart; lists and empty mappings in it are values. For everything that Plenum writes, assembling
- * what was flattened gives the same data again. What others wrote (an `extra` that is a text, unknown keys) is
- * flattened as it is, so that it can be compared.
+ * Only `extra` is flattened. Lists and empty mappings inside it are treated as single values. Data that Plenum writes
+ * survives a round trip unchanged. Data from other writers (a string `extra`, unknown keys) is flattened without
+ * normalization, so that it can be compared.
  */
 import { isJsonObject } from '../airflow/connection.ts'
 import { exactNumberText, type Json, Sensitive, sensitive } from '../base/sensitive/index.ts'
@@ -19,7 +19,8 @@ import type { Mapping } from './value.ts'
 type Kind = DeclaredEntry['kind']
 
 /**
- * Makes the data that is stored. A connection has no empty fields, and its port is a number; a variable is one text.
+ * Builds the data to store in Vault. Drops a connection's empty fields, converts its port to a number, and stores a
+ * variable as a single string.
  */
 export function assembleData(
   kind: Kind,
@@ -40,14 +41,17 @@ export function flattenData(kind: Kind, data: Sensitive<Record<string, Json>>): 
   return fields
 }
 
-/** Empty fields of a connection mean nothing to Airflow and are not stored. Inside of `extra` they are values. */
+/**
+ * Checks whether a connection field is empty. Airflow ignores empty fields, so they are not stored, except inside
+ * `extra`.
+ */
 export function isEmpty(value: Json): boolean {
   return value === null || value === '' || (isJsonObject(value) && Object.keys(value).length === 0)
 }
 
 /**
- * A value that was copied from another entry may be of any type, but Airflow wants a number as port and a text as
- * variable.
+ * Converts a port to a number and a variable to a string, as Airflow expects. A value copied from another entry may
+ * have any type.
  */
 function storedValue(kind: Kind, name: string, value: Json): Json {
   if (kind === 'connection' && name === 'port' && typeof value === 'string') return parsePort(value) ?? value

@@ -1,10 +1,11 @@
 /**
- * The index: what `plenum apply` last saw of a project's entries, so that a list needs neither a value nor a request for
- * each entry. It also has what only the command line can compute. This file also runs in the browser.
+ * The index is a snapshot of a project's entries from the last `plenum apply`. It lets clients list entries without
+ * reading values or making one request per entry, and includes data that only the CLI can compute. This module also
+ * runs in the browser.
  *
- * It is stored below the project's catalog, as `{ "json": "…" }`, so the same policy rules cover it. Unlike the catalog
- * it has no text from plenum.yaml that could be a value. With teams apart a team writes its own, so a reader takes from
- * it only rows for paths that it knows from elsewhere, and never acts on a row.
+ * The index is stored under the project's catalog as `{ "json": "…" }`, so the same policy rules cover it. Unlike the
+ * catalog, it contains no text from plenum.yaml that could be a value. With `teams: apart` each team writes its own
+ * index, so clients use only the rows for paths that they already know, and never act on a row.
  */
 import { catalogFolder } from './catalog-format.ts'
 import type { ChangeRecord } from './change-records.ts'
@@ -12,55 +13,65 @@ import type { ConnectionSummary } from './connection-summary.ts'
 import type { DeclaredEntry, RotationRule } from './hub.ts'
 import type { LoginState } from './login-mark.ts'
 
-/** Stands for a project's name where something belongs to none. No project's name begins with `_`. */
+/** Used in place of a project name for data that belongs to no project. Project names never start with `_`. */
 export const WHOLE_HUB = '_hub'
 
-/** All times are Unix ms. A large project has several parts, which differ only in `entries`, `copies` and `shared`. */
+/**
+ * One part of a project's index. A large index has several parts, which differ only in `entries`, `copies` and
+ * `shared`. All times are Unix ms.
+ */
 export interface EntryIndex {
   readonly format: 1
   /** Null for the entries that belong to no project. */
   readonly project: string | null
   readonly owner: string | null
   readonly at: number
-  /** The version of the project's change list before the entries were read. */
+  /** The version of the project's change list just before the entries were read. */
   readonly changesSeen: number
-  /** When `uses` was taken from the DAG code. Null if no apply has found any. */
+  /** When `uses` was collected from the DAG code. Null if no apply has found any DAG code. */
   readonly usesAt: number | null
-  /** How many files of the DAG code could not be read or parsed, so that `uses` may lack something. Default 0. */
+  /**
+   * The number of DAG code files that could not be read or parsed. If above 0 (the default), `uses` may be incomplete.
+   */
   readonly unreadFiles?: number | undefined
-  /** The lookups whose whole id is only known at run time, and which may be for any entry of their kind. */
+  /**
+   * The lookups whose entire id is computed at run time, and which could therefore refer to any entry of their kind.
+   */
   readonly computed?: Readonly<Partial<Record<'connection' | 'variable', ComputedUses | undefined>>> | undefined
   /**
-   * What `plenum uses` calls missing. `ids` may be cut short. Only the index of `WHOLE_HUB` has it, because a team must
-   * not learn the ids of others.
+   * The ids that `plenum uses` reports as missing. `ids` may be truncated. Only the `WHOLE_HUB` index has this field,
+   * because a team must not see other teams' ids.
    */
   readonly missing?: { readonly count: number; readonly ids: readonly IndexedNeed[] } | undefined
   readonly parts: number
   readonly entries: readonly IndexedEntry[]
-  /** The paths in the project's folders that hold copies of shared entries. */
+  /** The paths of the copies of shared entries in the project's folders. */
   readonly copies: readonly string[]
-  /** What other projects share with this one. Default: nothing. */
+  /** The entries that other projects share with this project. Default: none. */
   readonly shared?: readonly SharedEntry[] | undefined
 }
 
-/** `path` is the one that the project's tasks read. Here a missing `newest` means that it was not seen. */
+/**
+ * An entry that another project shares. `path` is the path that this project's tasks read. `newest` is absent if no
+ * version was seen.
+ */
 export interface SharedEntry extends Pick<IndexedEntry, 'kind' | 'id' | 'path' | 'newest'> {
   readonly sharedBy: string
-  /** When `newest` was seen. A team's pipeline may not look, and keeps the earlier row. */
+  /** When `newest` was last checked. A team's pipeline is not allowed to check it, and keeps the previous row. */
   readonly checkedAt: number
 }
 
-/** Declared or not. An entry that the publisher could not see has no row. */
+/** The index row of a declared or undeclared entry. Entries that the index's publisher could not see have no row. */
 export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'> {
-  /** Missing if Vault has never had a value. */
+  /** The newest version. Absent if the entry has never had a value in Vault. */
   readonly newest?: IndexedVersion | undefined
-  /** The copies that are missing, differ from `newest` or were written by someone else. Missing if not checked. */
+  /** The copies that are missing, differ from `newest` or were written by someone else. Absent if not checked. */
   readonly staleCopies?: readonly string[] | undefined
   readonly rotation?: IndexedRotation | undefined
   readonly uses?: readonly IndexedUse[] | undefined
-  /** Only if `uses` was cut short. `possibleDags` counts the DAGs that have only uses with `isPossible`. */
+  /** The totals, set only if `uses` was truncated. `possibleDags` counts the DAGs whose uses all have `isPossible`. */
   readonly useTotals?: { readonly uses: number; readonly dags: number; readonly possibleDags: number } | undefined
-  /** Without its value, `plenum uses` would call the id missing. */
+  /** True if `plenum uses` would report the id as missing if the entry had no value. */
   readonly isNeeded?: true | undefined
 }
 
@@ -68,7 +79,7 @@ export type IndexedNeed = Pick<IndexedEntry, 'kind' | 'id' | 'uses' | 'useTotals
 
 export interface ComputedUses {
   readonly count: number
-  /** The first few. None in the index of a team that is isolated from the others. */
+  /** The first few uses. Empty in a team's index under team isolation. */
   readonly uses: readonly IndexedUse[]
 }
 
@@ -76,21 +87,21 @@ export interface IndexedVersion {
   readonly version: number
   readonly at: number
   readonly state: 'there' | 'deleted' | 'destroyed'
-  /** When `delete_version_after` deletes it. From then on `state` is out of date. */
+  /** When `delete_version_after` deletes this version. After that time, `state` is out of date. */
   readonly expiresAt?: number | undefined
   /** The name that Vault recorded for the writer. */
   readonly by?: string | undefined
-  /** Without the `fields` of version 1 and of an origin. */
+  /** The change record. `fields` is omitted for version 1 and in the origin. */
   readonly record?: ChangeRecord | undefined
-  /** Whether the mark `plenum-version` names this version. */
+  /** True if the `plenum-version` metadata key refers to this version. */
   readonly isMarked: boolean
   readonly connection?: ConnectionSummary | undefined
-  /** Why Airflow cannot use it. Null if it can, and missing if that was not checked. */
+  /** The reason why Airflow cannot use this version. Null if it is usable, and absent if it was not checked. */
   readonly loss?: string | null | undefined
 }
 
 export interface IndexedRotation extends Pick<RotationRule, 'by' | 'field' | 'everyMs'> {
-  /** Missing if no token that published this may read the records of rotation. */
+  /** The rotation state. Absent if none of the tokens that published the index could read the rotation records. */
   readonly state?: RotationState | undefined
 }
 
@@ -98,7 +109,7 @@ export interface RotationState {
   readonly checkedAt: number
   readonly rotatedAt: number | null
   readonly dueAt: number | null
-  /** What an unfinished rotation does next. */
+  /** The next step of an unfinished rotation. */
   readonly stage: string | null
   readonly isStopped: boolean
   readonly login: LoginState | null
@@ -108,24 +119,24 @@ export interface IndexedUse {
   /** Relative to the hub's folder. */
   readonly file: string
   readonly line: number
-  /** Empty if no DAG is known to include the file. */
+  /** The DAGs that include the file. Empty if none are known. */
   readonly dags: readonly string[]
-  /** The id is built at run time, and may be this one. */
+  /** True if the id is built at run time and may match this entry. */
   readonly isPossible?: true
 }
 
-/** Below the mount. Parts count from 1. */
+/** Returns the path of one part of an index, relative to the mount. Parts are numbered from 1. */
 export function indexPath(hub: string, vaultName: string, part = 1): string {
   return `${catalogFolder(hub)}/${vaultName}/index${part === 1 ? '' : `/${part}`}`
 }
 
 /**
- * The entries that commands and the web UI have changed, so that a reader of the index knows which rows to request again.
- * It is only a hint: other programs, and writes that fail halfway, leave no trace in it.
+ * Lists the entries that commands and the web UI have changed, so that clients know which index rows to refresh. The
+ * list may be incomplete: it misses changes by other programs and writes that fail halfway.
  */
 export interface ChangeList {
   readonly format: 1
-  /** Newest first. `since` is the version of this list that added the path. */
+  /** The changed paths, newest first. `since` is the version of this list that added the path. */
   readonly changed: readonly { readonly path: string; readonly since: number }[]
 }
 
@@ -135,7 +146,7 @@ export function changeListPath(hub: string, vaultName: string): string {
   return `${catalogFolder(hub)}/${vaultName}/changes`
 }
 
-/** Whether a name below the folder of catalogs is one of these records, and no part of a catalog. */
+/** Checks whether a name in the catalog folder is an index or change list rather than part of a catalog. */
 export function isIndexName(name: string): boolean {
   return name.startsWith(`${WHOLE_HUB}/`) || /^[^_/][^/]*\/(?:index(?:\/\d+)?|changes)$/.test(name)
 }

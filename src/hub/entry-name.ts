@@ -1,4 +1,4 @@
-/** How the commands in a hint name an entry. */
+/** Formats entry names for the commands that hints suggest. */
 import { shellQuote } from '../airflow/index.ts'
 
 interface Named {
@@ -6,12 +6,12 @@ interface Named {
   readonly id: string
 }
 
-/** The id, with its kind only if one of the `declared` entries has the same id and another kind. */
+/** Returns the shell-quoted id, prefixed with its kind if a declared entry of another kind has the same id. */
 export function entryName(declared: readonly Named[], { kind, id }: Named): string {
   return shellQuote(declared.some((one) => one.id === id && one.kind !== kind) ? `${kind}:${id}` : id)
 }
 
-/** For an entry whose newest version is deleted, but not destroyed. */
+/** Returns the hint for an entry whose newest version is deleted but not destroyed. */
 export function restoreHint(declared: readonly Named[], entry: Named, version: number): string {
-  return `\`plenum restore ${entryName(declared, entry)} ${version}\` brings it back`
+  return `run \`plenum restore ${entryName(declared, entry)} ${version}\` to restore it`
 }

@@ -1,9 +1,9 @@
 /**
- * Looks up the variables of `env` references: in the process environment, then in the hub's env_files in order. The
- * first that has the variable wins, even if its value is empty.
+ * Looks up the variables of `env` references in the process environment, then in the hub's env_files in order. The
+ * first source that defines a variable wins, even if the value is empty.
  *
- * Invariant: a value that is not valid text is reported as such; a later file does not replace it. Lines that no
- * reference needs may hold anything.
+ * Invariant: a value with invalid encoding is reported, and never falls back to a later file. Lines that no reference
+ * uses may contain anything.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { decodeText, MAX_FILE_SIZE, textWithGaps } from '../base/text/index.ts'
@@ -12,27 +12,30 @@ import { type FileContent, isAscii, lineOfNul } from './file-text.ts'
 
 /** Reads env_files and the files of `file` references. */
 export interface HubFiles {
-  /** Bytes as they lie on the disk, or a text. Undefined when a file cannot be read, whatever the reason. */
+  /** Returns a file's raw bytes or its text, or undefined if the file cannot be read for any reason. */
   read(path: string): FileContent | undefined
-  /** Whether there is a folder at this path. Only used to say why a file cannot be read. */
+  /** Checks whether the path is a folder. Used only to explain why a file cannot be read. */
   isFolder?(path: string): boolean
-  /** The target of a symbolic link, as it is written. Undefined for anything else. Default: there are no links. */
+  /**
+   * Returns the unresolved target of a symbolic link, or undefined if the path is not a link. If omitted, no path is
+   * treated as a link.
+   */
   readLink?(path: string): string | undefined
 }
 
-/** `HubFiles` of a program that has the texts of files and not their bytes. */
+/** A `HubFiles` that provides file contents as strings instead of bytes. */
 export interface FileSource extends HubFiles {
   read(path: string): string | undefined
 }
 
 export interface EnvFile {
-  /** Absolute. */
+  /** The file's absolute path. */
   readonly path: string
   /** Undefined when the file cannot be read. */
   readonly content: Dotenv | undefined
-  /** Lines that are not UTF-8, from 1. */
+  /** The 1-based numbers of the lines that are not valid UTF-8. */
   readonly badLines: readonly number[]
-  /** Whether the other lines have characters beyond ASCII. */
+  /** True if the file has invalid lines and its valid lines contain non-ASCII characters. */
   readonly isMixed: boolean
   readonly isTooLarge: boolean
 }
@@ -47,14 +50,14 @@ export interface EnvLayers {
   get(name: string): EnvValue | undefined
 }
 
-/** Reads every file once. What changes on the disk afterwards is not seen. */
+/** Reads each env file once. Later changes on disk are not picked up. */
 export function readEnvLayers(paths: readonly string[], env: EnvSource, source: HubFiles): EnvLayers {
   const files = paths.map((path) => readEnvFile(path, env, source))
   return {
     files,
     get: (name) => {
       const own = env.get(name)
-      // Node puts this character in the place of bytes that are not UTF-8.
+      // Node replaces invalid UTF-8 in environment variables with U+FFFD.
       if (own?.includes(GAP) === true) return { kind: 'not-text', file: undefined, line: 1 }
       if (own !== undefined) return { kind: 'value', value: sensitive(own) }
       for (const file of files) {
@@ -78,8 +81,8 @@ function readEnvFile(path: string, env: EnvSource, source: HubFiles): EnvFile {
   const nul = lineOfNul(text)
   if (badLines.length === 0)
     return { ...whole, content: parseDotenv(text, env), badLines: nul === undefined ? [] : [nul] }
-  // Only the bad bytes are replaced, so that each line stays what it is: an assignment, a comment, a part of a longer
-  // value.
+  // Replace only the invalid bytes, not whole lines, so that each line still parses as an assignment, a comment or part
+  // of a multi-line value.
   const content = parseDotenv(textWithGaps({ bytes: written }), env)
   return { ...whole, content, badLines, isMixed: !isAscii(text) }
 }
@@ -89,7 +92,7 @@ function valueIn(file: EnvFile, found: DotenvValue): EnvValue {
   const { value } = found
   const [first] = badLines
   if (first === undefined || !/[\uFFFD\0]/.test(value.reveal())) return { kind: 'value', value }
-  // The bad bytes may have come through `${NAME}`, from the variable of a line above.
+  // The invalid bytes may come from an earlier line, through a `${NAME}` expansion.
   const taken = found.references.flatMap(({ name }) => content?.values.get(name) ?? [])
   const within = (bad: number): boolean =>
     [found, ...taken].some(({ line, lastLine }) => bad >= line && bad <= lastLine)

@@ -1,8 +1,8 @@
 /**
- * Errors about unknown and missing keys of plenum.yaml, with the key that was probably meant.
+ * Reports unknown and missing keys in plenum.yaml, and suggests the key that was probably meant.
  *
- * Invariant: a message names an unknown key only when it is a misspelling of a known one. Any other key may be a piece
- * of a secret value: in `{ password: first,rest: x }`, YAML takes `rest` for a key.
+ * Invariant: a message quotes an unknown key only if it is a misspelling of a known key. Any other key may be part of a
+ * secret: in `{ password: first,rest: x }`, YAML parses `rest` as a key.
  */
 import { CONNECTION_SYNONYMS } from '../airflow/field-synonyms.ts'
 import type { Json } from '../base/sensitive/index.ts'
@@ -11,7 +11,7 @@ import { KNOWN_KEYS, type MappingKind } from './schema.ts'
 import { nearestWord, nearIds } from '../airflow/index.ts'
 import { isMapping, valueAt } from './value.ts'
 
-/** Which kind of mapping stands at this path. */
+/** Returns the kind of mapping that is expected at this path. */
 function mappingAt(path: DocPath): MappingKind | undefined {
   const [top, , section, key, inner] = path
   if (top === 'environments' && key === 'team_auth' && path.length > 4)
@@ -48,7 +48,7 @@ export function explainUnknown(key: string, path: DocPath, plain: Json, findings
   const absent = known.filter((word) => valueAt(plain, [...path, word]) === undefined)
   const word = kind === undefined ? undefined : meant(key, kind, absent.length > 0 ? absent : known)
   if (word !== undefined) {
-    const text = `${JSON.stringify(key)} is not known here`
+    const text = `unknown key ${JSON.stringify(key)}`
     findings.error(
       { path: [...path, key], on: 'key' },
       { code: 'hub-unknown-key', text, hint: `did you mean ${word}?` },
@@ -56,26 +56,25 @@ export function explainUnknown(key: string, path: DocPath, plain: Json, findings
     return
   }
   const hint = kind === undefined ? undefined : elsewhere(key, kind, known, path)
-  findings.errorAtKey([...path, key], { code: 'hub-unknown-key', text: 'this key is not known here', hint })
+  findings.errorAtKey([...path, key], { code: 'hub-unknown-key', text: 'unknown key', hint })
 }
 
-/** The section of a project that this key names, even if misspelled. */
+/** Returns the project section that `key` refers to, allowing for misspellings. */
 function sectionMeant(key: string): string | undefined {
   return nearestWord(key, ['connections', 'variables', 'secrets'])
 }
 
 function elsewhere(key: string, kind: MappingKind, known: readonly string[], path: DocPath): string {
   if (key === '<<') return 'merge keys are not supported: repeat the keys, or use an alias for a whole value'
-  // The right key is there too, or is `file`, which only `project-files.ts` reads.
+  // The intended key may already be present, or may be `file`, which only `project-files.ts` reads.
   const [near] = nearIds(key, kind === 'project' ? [...known, 'file'] : known)
   if (near !== undefined) return `did you mean ${near.id}?`
-  if (kind === 'connection')
-    return `everything that is not a field of a connection belongs below extra; the fields are ${known.join(', ')}`
+  if (kind === 'connection') return `move custom settings under extra (valid connection fields: ${known.join(', ')})`
   const section = sectionMeant(kind === 'hub' ? key : kind === 'project' ? String(path[1]) : '')
-  if (section !== undefined) return `${section} belong below a project: projects: { my-project: { ${section}: … } }`
+  if (section !== undefined) return `move ${section} under a project: projects: { my-project: { ${section}: … } }`
   if (kind === 'environment' && (key === 'airflow_auth' || key === 'team_auth'))
-    return 'it belongs beside the address of a Vault: vault: { address: …, airflow_auth: … }; the embedded server has only AppRole, which needs nothing here'
-  return `known are ${known.join(', ')}`
+    return 'move it next to the Vault address: vault: { address: …, airflow_auth: … } (for the embedded server, which supports only AppRole, remove it)'
+  return `valid keys: ${known.join(', ')}`
 }
 
 const EXAMPLES: ReadonlyMap<string, string> = new Map([
@@ -99,7 +98,7 @@ export function explainMissing(path: DocPath, plain: Json, findings: Findings): 
   const key = String(path.at(-1))
   const kind = mappingAt(parent)
   if (kind !== undefined && isMisspelt(key, kind, valueAt(plain, parent))) return
-  // Entries at the top level have their own message, which shows `projects`.
+  // Skip this error if entries are declared at the top level: their own error already suggests `projects`.
   if (
     kind === 'hub' &&
     key === 'projects' &&
@@ -108,20 +107,23 @@ export function explainMissing(path: DocPath, plain: Json, findings: Findings): 
   )
     return
   const example = key === 'version' && kind === 'airflow' ? 'version: "3.3"' : EXAMPLES.get(key)
-  const hint = example === undefined ? undefined : `for example  ${example}`
-  findings.error({ path: parent, on: 'key' }, { code: 'hub-missing-key', text: `${key} is missing`, hint })
-}
-
-/** Whether a misspelling of the key stands beside it. That one has its own message, so the missing key gets none. */
-export function isMisspelt(key: string, kind: MappingKind, mapping: Json | undefined): boolean {
-  if (!isMapping(mapping)) return false
-  const strangers = Object.keys(mapping).filter((word) => !KNOWN_KEYS[kind].includes(word))
-  return strangers.some((word) => meant(word, kind, [key]) === key)
+  const hint = example === undefined ? undefined : `add it, for example  ${example}`
+  findings.error({ path: parent, on: 'key' }, { code: 'hub-missing-key', text: `missing required key ${key}`, hint })
 }
 
 /**
- * The known key that was probably meant. For a connection it is also found behind `conn_`, because Airflow's own forms
- * and tables write `conn_host`.
+ * Checks whether the mapping contains a misspelling of `key`. The misspelling gets its own error, so the key need not
+ * be reported as missing.
+ */
+export function isMisspelt(key: string, kind: MappingKind, mapping: Json | undefined): boolean {
+  if (!isMapping(mapping)) return false
+  const unknownKeys = Object.keys(mapping).filter((word) => !KNOWN_KEYS[kind].includes(word))
+  return unknownKeys.some((word) => meant(word, kind, [key]) === key)
+}
+
+/**
+ * Returns the known key that was probably meant. For connections, a `conn_` prefix is ignored, because Airflow's forms
+ * and tables use names such as `conn_host`.
  */
 function meant(word: string, kind: MappingKind, candidates: readonly string[]): string | undefined {
   if (kind !== 'connection') return nearestWord(word, candidates)

@@ -1,8 +1,8 @@
 /**
- * Turns the errors of the schema check into messages in plain words. Where a value may have several forms, the schema
- * only says that it has none of them; what is wrong is then found by looking at the value itself.
+ * Turns schema validation errors into readable messages. If a value can have several forms, the schema reports only
+ * that none of them matched, so this module inspects the value to find the actual problem.
  *
- * Invariant: no message repeats anything that stands after a colon in the file, because it may be a secret.
+ * Invariant: messages never repeat a value from the file, because it may be a secret.
  */
 import type { z } from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
@@ -16,7 +16,7 @@ import { didYouMean, isMapping, readValue, type ValuePlace, valueAt } from './va
 
 type Issue = z.core.$ZodIssue
 
-/** `plain` is the data of the whole file. */
+/** Adds a finding for each schema issue. `plain` is the data of the whole file. */
 export function explainIssues(issues: readonly Issue[], plain: Json, findings: Findings): void {
   for (const issue of issues) explainIssue(issue, docPath(issue.path), plain, findings)
 }
@@ -27,8 +27,8 @@ export function docPath(path: readonly PropertyKey[]): DocPath {
 
 function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findings): void {
   const value = valuePlaceAt(path)
-  // Which part of the value the schema complains about depends on the form that it takes for the nearest. So the whole
-  // value is explained instead.
+  // The part of the value that the schema reports depends on which form it considers the closest match, so explain the
+  // whole value instead.
   const at = value === undefined ? path : path.slice(0, value.depth)
   const raw = valueAt(plain, at)
   if (raw === undefined) {
@@ -47,8 +47,8 @@ function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findin
 type FieldKind = 'text' | 'port' | 'secret' | 'credential'
 
 /**
- * For a path to a value that may be a reference, or to a part of one: which kind of place this is, and how many keys
- * lead to the whole value. Undefined for any other path.
+ * For a path to (or into) a value that may be a reference, returns the kind of field and the length of the path to the
+ * whole value. Returns undefined for any other path.
  */
 function valuePlaceAt(path: DocPath): { readonly place: FieldKind; readonly depth: number } | undefined {
   const [top, , section, , field, credential] = path
@@ -78,21 +78,23 @@ function complaintOf(issue: Issue, raw: Json, path: DocPath): Complaint {
   if (path.length === 0 && raw === null)
     return { code: 'hub-type', text: 'the file is empty', hint: 'delete it and run `plenum init`' }
   if (path.length === 1 && key === 'version')
-    return { code: 'hub-version', text: 'this version of the file format is not known', hint: 'write  version: 1' }
+    return { code: 'hub-version', text: 'unsupported file format version', hint: 'set  version: 1' }
   if (path.length === 1 && key === 'teams')
-    return { code: 'hub-teams', text: 'this way to keep teams is not known', hint: 'write together, moving or apart' }
+    return { code: 'hub-teams', text: 'invalid value for teams', hint: 'use together, moving or apart' }
   if (key === 'external')
-    return { code: 'hub-external', text: 'external can only be true', hint: 'leave it out otherwise' }
-  if (raw === '' || (Array.isArray(raw) && raw.length === 0)) return { code: 'hub-type', text: 'this is empty' }
-  if (issue.code === 'invalid_union') return wrongType('a text or a list of texts', raw, path)
-  if (issue.code === 'too_big') return { code: 'hub-type', text: `this is longer than ${issue.maximum} characters` }
+    return { code: 'hub-external', text: 'external can only be true', hint: 'set it to true, or remove the key' }
+  if (raw === '' || (Array.isArray(raw) && raw.length === 0))
+    return { code: 'hub-type', text: 'this value must not be empty' }
+  if (issue.code === 'invalid_union') return wrongType('a string or a list of strings', raw, path)
+  if (issue.code === 'too_big')
+    return { code: 'hub-type', text: `this value is longer than ${issue.maximum} characters` }
   if (issue.code === 'invalid_type')
-    return wrongType(EXPECTED.get(issue.expected) ?? 'another kind of value', raw, path)
-  return { code: 'hub-type', text: 'this value is not possible here' }
+    return wrongType(EXPECTED.get(issue.expected) ?? 'a different type of value', raw, path)
+  return { code: 'hub-type', text: 'invalid value' }
 }
 
 const EXPECTED: ReadonlyMap<string, string> = new Map([
-  ['string', 'a text'],
+  ['string', 'a string'],
   ['object', 'a mapping'],
   ['record', 'a mapping'],
   ['array', 'a list'],
@@ -104,46 +106,47 @@ function wrongType(expected: string, raw: Json, path: DocPath): Complaint {
 }
 
 function typeHint(expected: string, raw: Json, path: DocPath): string | undefined {
-  if (raw === null) return 'write something after the colon, or remove the line'
+  if (raw === null) return 'add a value after the colon, or remove the line'
   if (path.length === 2 && path[0] === 'projects' && typeof raw === 'string')
-    return 'for a project with a file of its own write  { file: projects/trading.yaml }'
-  if (expected.startsWith('a text') && (typeof raw === 'number' || typeof raw === 'boolean')) return 'put it in quotes'
-  return path.at(-1) === 'env_files' && typeof raw === 'string' ? 'write a list, for example [.env]' : undefined
+    return 'to declare the project in its own file, write  { file: projects/trading.yaml }'
+  if (expected.startsWith('a string') && (typeof raw === 'number' || typeof raw === 'boolean'))
+    return 'put the value in quotes'
+  return path.at(-1) === 'env_files' && typeof raw === 'string' ? 'use a list, for example [.env]' : undefined
 }
 
 function kindOf(raw: Json): string {
   if (raw === null) return 'nothing'
   if (Array.isArray(raw)) return 'a list'
-  if (typeof raw === 'boolean') return 'true or false'
-  return typeof raw === 'object' ? 'a mapping' : typeof raw === 'number' ? 'a number' : 'a text'
+  if (typeof raw === 'boolean') return 'a boolean'
+  return typeof raw === 'object' ? 'a mapping' : typeof raw === 'number' ? 'a number' : 'a string'
 }
 
-/** How many keys lead to `vault` of an environment. */
+/** The length of the path to an environment's `vault` key. */
 const TARGET_DEPTH = 3
 
-/** Explains `vault` of an environment, which is a text or a mapping. */
+/** Reports errors in an environment's `vault` value, which can be a string or a mapping. */
 function explainTarget(raw: Json, path: DocPath, findings: Findings): void {
   if (isMapping(raw)) {
-    // `explainIssue` looks values up from the root of the file, so it gets a root that has nothing but this target.
+    // `explainIssue` looks up values from the root of the file, so build a root that contains only this target.
     const plain = path.reduceRight<Json>((inner, part) => ({ [String(part)]: inner }), raw)
     for (const issue of VAULT_TARGET.safeParse(raw).error?.issues ?? []) {
       explainIssue(issue, [...path, ...docPath(issue.path)], plain, findings)
     }
     return
   }
-  const text = 'expected embedded, or a mapping that says where a Vault is'
+  const text = 'expected "embedded" or a mapping with a Vault address'
   const hint = 'for example  vault: { address: https://vault.example.com:8200 }'
   findings.error({ path, on: 'value' }, { code: 'hub-type', text, hint })
 }
 
 function explainPort(raw: Json, path: DocPath, findings: Findings): void {
   if (isMapping(raw)) return explainValue(raw, path, 'port', findings)
-  findings.error({ path, on: 'value' }, { code: 'hub-port', text: `a port is ${PORT_TEXT}` })
+  findings.error({ path, on: 'value' }, { code: 'hub-port', text: `invalid port: expected ${PORT_TEXT}` })
 }
 
 function explainSecret(raw: Json, path: DocPath, findings: Findings): void {
   if (!isMapping(raw)) {
-    const text = `expected the fields of a secret, found ${kindOf(raw)}`
+    const text = `expected a mapping of the secret's fields, found ${kindOf(raw)}`
     return findings.error(
       { path, on: 'value' },
       { code: 'hub-type', text, hint: 'for example  api_keys: { binance: { env: BINANCE_API_KEY } }' },
@@ -155,11 +158,11 @@ function explainSecret(raw: Json, path: DocPath, findings: Findings): void {
     if (field === 'rotate' && keyword === field) continue
     const hint = keyword === undefined ? undefined : didYouMean(field, [keyword])
     if (hint === undefined) explainValue(value, [...path, field], 'text', findings)
-    else findings.errorAtKey([...path, field], { code: 'hub-unknown-key', text: 'this key is not known here', hint })
+    else findings.errorAtKey([...path, field], { code: 'hub-unknown-key', text: 'unknown key', hint })
   }
 }
 
-/** Explains a value in a place that takes only references, or only texts and references. */
+/** Reports an invalid value in a field that accepts only references, or only strings and references. */
 function explainValue(raw: Json, path: DocPath, place: ValuePlace, findings: Findings): void {
   const reading = readValue(raw, place, '')
   const isSecret = path.at(-1) === 'password' || path[2] === 'secrets'
@@ -169,13 +172,16 @@ function explainValue(raw: Json, path: DocPath, place: ValuePlace, findings: Fin
     findings.error({ path, on: 'value' }, clearSecret(path))
   } else if (reading.kind !== 'reference') {
     const written = reading.kind === 'literal' ? reading.value : raw
-    findings.error({ path, on: 'value' }, wrongType(isSecret ? 'a reference' : 'a text or a reference', written, path))
+    findings.error(
+      { path, on: 'value' },
+      wrongType(isSecret ? 'a reference' : 'a string or a reference', written, path),
+    )
   }
 }
 
-/** `rules/connections.ts` uses this message, too. */
+/** The error for an external entry that declares fields. Also used by `rules/connections.ts`. */
 export const EXTERNAL_WITH_FIELDS: Complaint = {
   code: 'hub-external',
-  text: 'an external entry is written by someone else and has no fields here',
-  hint: 'remove the fields, or remove external',
+  text: 'an external entry cannot declare fields, because its value is set outside plenum.yaml',
+  hint: 'remove either the fields or `external: true`',
 }

@@ -1,21 +1,21 @@
 /**
- * The hint that people get when an entry is declared `external: true` and Vault does not have it. plenum.yaml has no
- * value for such an entry, so no plan can make it: the value has to come from whoever has it.
+ * Hints for an entry that is declared `external: true` but is missing from Vault. `plenum apply` cannot create such an
+ * entry because plenum.yaml has no value for it, so a user must supply the value.
  */
 import type { Hub } from './hub.ts'
 
 const hintWith = (promote: readonly string[]): string =>
   [
-    'external: plenum.yaml has no value for it',
+    'the entry is external, so plenum.yaml has no value for it',
     ...promote,
-    'enter it with `plenum add`, or replace `external: true` with a reference',
+    'enter the value with `plenum add`, or replace `external: true` with a reference',
     'or import it: `plenum import vault --from-address URL --from-token-file FILE`, `plenum import env-file FILE`',
   ].join('\n')
 
-/** For callers that do not know the hub's environments. */
+/** The hint for callers that do not have the hub's list of environments. */
 export const EXTERNAL_HINT: string = hintWith(['if another environment has it, copy it with `plenum promote`'])
 
-/** The environment that a hint suggests copying from. */
+/** Returns the environment that a hint should suggest copying from, preferring `dev`. */
 export function otherEnvironment({ environments }: Pick<Hub, 'environments'>, environment: string): string | undefined {
   const others = [...environments.keys()].filter((name) => name !== environment)
   return others.includes('dev') ? 'dev' : others[0]
@@ -30,6 +30,6 @@ export function externalHint(hub: Pick<Hub, 'environments'>, environment: string
   )
 }
 
-/** For an entry that a company's web UI has created, which cannot edit the repository. */
-export const NOT_DECLARED = 'created in the web UI, not in plenum.yaml yet'
-export const DECLARE_HINT = '`plenum declare` adds such entries to plenum.yaml, and changes no value'
+/** The note for an entry created in a hosted web UI, which cannot edit the repository. */
+export const NOT_DECLARED = 'created in the web UI and not yet declared in plenum.yaml'
+export const DECLARE_HINT = 'run `plenum declare` to add undeclared entries to plenum.yaml (no values are changed)'

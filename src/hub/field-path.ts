@@ -1,7 +1,8 @@
 /**
- * Field names of an entry as one text: `password`, `extra.read_only`, `extra.bootstrap\.servers`.
+ * Converts between key lists and dotted field names such as `password`, `extra.read_only` and
+ * `extra.bootstrap\.servers`.
  *
- * Invariant: joining and splitting are each other's inverse, whatever characters the keys have.
+ * Invariant: splitting reverses joining, whatever characters the keys contain.
  */
 
 export function joinFieldPath(keys: readonly string[]): string {

@@ -1,6 +1,6 @@
 /**
- * Decides which values may be shown, and which may be written to a file that others read. What is in doubt is a secret.
- * Pure, and also runs in the browser.
+ * Decides which values may be displayed and which may be written to a shared file. When in doubt, a value is treated as
+ * secret. Pure, and also runs in the browser.
  */
 import { formOf, isSecretField } from '../airflow/connection-types.ts'
 import { classifyName, findSecrets, isSecretHost } from '../airflow/detect/index.ts'
@@ -17,7 +17,10 @@ export interface FieldOfEntry extends Pick<DeclaredEntry, 'kind' | 'id'> {
   readonly source?: Reference | undefined
 }
 
-/** True for what is written in plenum.yaml anyway, and for the settings of a connection. */
+/**
+ * Checks whether a value may be displayed. True for literals from plenum.yaml and for a connection's non-secret
+ * settings.
+ */
 export function isShowable(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
   const { source, field } = subject
   if (source?.kind === 'literal' && canonicalJson(source.value) === canonicalJson(value.reveal())) return true
@@ -25,14 +28,14 @@ export function isShowable(subject: FieldOfEntry, value: Sensitive<Json>): boole
   return isSetting(subject, value) && !isSecretValue(subject, value)
 }
 
-/** Whether the value may go into plenum.yaml, or into another file that git tracks. */
+/** Checks whether a value may be written to plenum.yaml or another file that git tracks. */
 export function isPublishable(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
   if (isSecretValue(subject, value)) return false
   if (subject.source?.kind === 'literal' || isSetting(subject, value)) return true
   return classifyName(telling(subject), textOf(value)).kind === 'configuration'
 }
 
-/** Whether environments should not share this value. */
+/** Checks whether a value is a secret that should differ between environments. */
 export function mustDiffer(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
   const source = subject.source?.kind
   if (source === 'literal' || ['', 'null'].includes(textOf(value).reveal())) return false
@@ -59,7 +62,7 @@ function isSetting({ kind, type, field }: FieldOfEntry, value: Sensitive<Json>):
   )
 }
 
-/** The name that tells most about a value. */
+/** Returns the name to classify a value by: a variable's id, or otherwise the last key of the field path. */
 function telling({ kind, id, field }: FieldOfEntry): string {
   return kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
 }

@@ -1,37 +1,38 @@
 /**
- * Decodes the files that plenum.yaml names (`{ file: … }`), and plenum.yaml itself, or says why they are no text. Pure.
+ * Decodes plenum.yaml and the files that it references (`{ file: … }`), or explains why they cannot be decoded. Pure.
  *
- * Invariant: content that decoding would change is refused. The message has the number of the line, never its text.
+ * Invariant: content that decoding would alter is rejected. Messages include the line number but never the line's
+ * content.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { withoutFinalNewline, withoutNewline } from '../base/text/final-newline.ts'
 import { decodeText, type Encoding, MAX_FILE_SIZE } from '../base/text/index.ts'
 
-/** The bytes of a file, or its text where the caller has no bytes. */
+/** A file's bytes, or its text if the caller has already decoded it. */
 export type FileContent = string | Uint8Array
 
-/** `base64` is for files that are no text: their bytes are stored as base64. */
+/** The encodings of a `file` reference. `base64` is for binary files, whose bytes are stored as base64. */
 export type FileEncoding = Encoding | 'base64'
 export const FILE_ENCODINGS: readonly FileEncoding[] = ['base64', 'latin1', 'windows-1252']
 
-/** Whether the line break at the end of a file is kept. */
+/** Whether to keep a file's trailing newline. */
 export type LastNewline = 'keep' | 'drop'
 export const LAST_NEWLINES: readonly LastNewline[] = ['keep', 'drop']
 
 export interface FileForm {
-  /** Undefined: UTF-8, or UTF-16 with a byte order mark. */
+  /** The file's encoding. Default: UTF-8, or UTF-16 if the file has its byte order mark. */
   readonly encoding?: FileEncoding | undefined
-  /** Undefined: one line break is dropped, but a PEM text keeps it. */
+  /** How to treat the trailing newline. By default one is dropped, except from PEM data. */
   readonly newline?: LastNewline | undefined
 }
 
 /**
- * Why a file cannot be used as text. `line` is the first bad line, from 1. `isMixed`: the good lines have characters
- * beyond ASCII as well, so no code page fits the whole file.
+ * The reason why a file cannot be used as text. `line` is the first invalid line (1-based). `isMixed` means that the
+ * valid lines also contain non-ASCII characters, so no single encoding fits the whole file.
  */
 export type NoText =
   | { readonly kind: 'not-text'; readonly encoding: string; readonly line: number; readonly isMixed: boolean }
-  /** The file is UTF-8, but plenum.yaml names a code page for it, which would turn one character into two. */
+  /** The file is UTF-8 but plenum.yaml specifies another encoding, which would garble its non-ASCII characters. */
   | { readonly kind: 'is-utf8'; readonly encoding: string }
   | { readonly kind: 'too-large'; readonly most: number }
 
@@ -52,11 +53,11 @@ export function readText(content: FileContent, most: number = MAX_FILE_SIZE, enc
   return { kind: 'not-text', encoding: encoding ?? 'UTF-8', line, isMixed: !isAscii(text) }
 }
 
-/** The value of a `file` reference. */
+/** Decodes the value of a `file` reference. */
 export function readFileValue(content: FileContent, { encoding, newline }: FileForm): ValueReading {
   if (encoding === 'base64') {
     if (content.length > MAX_FILE_SIZE) return { kind: 'too-large', most: MAX_FILE_SIZE }
-    // latin1 makes one character of each byte, so that `withoutNewline` works for bytes as well.
+    // latin1 maps each byte to one character, so `withoutNewline` also works on binary data.
     const bytes = Buffer.from(content).toString('latin1')
     const kept = newline === 'drop' ? withoutNewline(bytes) : bytes
     return { kind: 'value', value: sensitive(Buffer.from(kept, 'latin1').toString('base64')) }
@@ -68,10 +69,10 @@ export function readFileValue(content: FileContent, { encoding, newline }: FileF
   return { kind: 'value', value: sensitive(newline === 'keep' ? text : withoutNewline(text)) }
 }
 
-/** `shown` is the name of the file for the message. */
+/** Describes why a file cannot be decoded. `shown` is the file name to display. */
 export function describeNoText(reason: NoText, shown: string): string {
-  if (reason.kind === 'not-text') return `${shown}:${reason.line} is not ${reason.encoding} text`
-  if (reason.kind === 'is-utf8') return `${shown} is UTF-8, not ${reason.encoding}`
+  if (reason.kind === 'not-text') return `${shown}:${reason.line} is not valid ${reason.encoding} text`
+  if (reason.kind === 'is-utf8') return `${shown} is encoded as UTF-8, not ${reason.encoding}`
   return `${shown} is larger than ${Math.floor(reason.most / 1024 / 1024)} MB`
 }
 
@@ -79,16 +80,18 @@ export function isAscii(text: string): boolean {
   return !/[^\0-\u007F]/.test(text)
 }
 
-/** The hint for a file that is not UTF-8. `shown` is its path from the folder where the command is run. */
+/** Returns the hint for a file that is not valid UTF-8. `shown` is its path relative to the working directory. */
 export function saveAsUtf8(shown: string, isMixed: boolean): string {
-  if (isMixed) return 'the other lines are UTF-8: write this one in UTF-8 too'
+  if (isMixed) return 'save this line as UTF-8, like the rest of the file'
   const [file, old] = [shown, `${shown}.old`].map((path) =>
     /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`,
   )
-  return `save the file as UTF-8; this converts the text of an old Windows editor:\n  cp -p ${file} ${old} && iconv -f windows-1252 -t utf-8 ${old} > ${file} && rm ${old}`
+  return `save the file as UTF-8; to convert it from Windows-1252, run:\n  cp -p ${file} ${old} && iconv -f windows-1252 -t utf-8 ${old} > ${file} && rm ${old}`
 }
 
-/** The line of the first NUL character. A text has none, but UTF-16 without a byte order mark does. */
+/**
+ * Returns the line number of the first NUL character. Normal text has none, but UTF-16 without a byte order mark does.
+ */
 export function lineOfNul(text: string): number | undefined {
   const at = text.indexOf('\0')
   return at === -1 ? undefined : text.slice(0, at).split('\n').length

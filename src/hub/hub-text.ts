@@ -1,12 +1,12 @@
-/** Decodes the bytes of plenum.yaml, or of a project's own file, or says why that is not possible: they are no text, or too many. Pure. */
+/** Decodes plenum.yaml or a project file, or returns an error if it is too large or not valid text. Pure. */
 import { basename } from 'node:path'
 import { savingFault } from '../base/text/index.ts'
 import { describeNoText, type FileContent, readText, saveAsUtf8 } from './file-text.ts'
 import type { HubMessage } from './hub.ts'
 
 /**
- * The most bytes that plenum.yaml may have: some 100,000 connections. Parsing YAML takes a hundred times as much
- * memory.
+ * The maximum size of plenum.yaml in bytes, enough for about 100,000 connections. Parsing YAML uses about 100 times the
+ * file's size in memory.
  */
 export const MAX_HUB_SIZE: number = 16 * 1024 * 1024
 
@@ -14,7 +14,7 @@ export type HubText =
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'error'; readonly error: HubMessage }
 
-/** `file` is the absolute path. */
+/** Decodes the content of plenum.yaml or a project file. `file` is its absolute path. */
 export function readHubText(file: string, bytes: FileContent): HubText {
   const reading = readText(bytes, MAX_HUB_SIZE)
   if (reading.kind === 'text') {
@@ -32,7 +32,7 @@ export function readHubText(file: string, bytes: FileContent): HubText {
     code: isNoText ? 'hub-not-text' : 'hub-too-large',
     at: { file, line: isNoText ? reading.line : 1, column: 1 },
     path: '',
-    text: isNoText ? 'this line is not UTF-8 text' : describeNoText(reading, name),
+    text: isNoText ? 'this line is not valid UTF-8 text' : describeNoText(reading, name),
     hint: isNoText ? saveAsUtf8(name, reading.isMixed) : undefined,
   }
   return { kind: 'error', error }

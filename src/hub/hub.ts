@@ -1,25 +1,25 @@
 /**
- * The types of a hub as the program uses it after `loadHub`: defaults are filled in, paths are absolute. The form in
- * which people write it is `WrittenHub` (`written.ts`); nothing after `loadHub` looks at that again.
+ * The types of a hub as returned by `loadHub`, with defaults applied and absolute paths. The form that users write is
+ * `WrittenHub` (`written.ts`), which is not used after loading.
  */
 import type { AgentRule } from './agent-schema.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import type { FileForm } from './file-text.ts'
 
-/** Where a value comes from. A literal is not secret: rules refuse literals where a secret belongs. */
+/** The source of a value. Literals are never secret, because validation rejects a literal in a secret field. */
 export type Reference =
   | { readonly kind: 'literal'; readonly value: Json }
-  /** Process environment first, then the hub's `env_files` in order. */
+  /** An environment variable, looked up in the process environment and then in the hub's `env_files` in order. */
   | { readonly kind: 'env'; readonly name: string }
-  /** Absolute path, and how its bytes become text. */
+  /** A file, with its absolute path and decoding options. */
   | ({ readonly kind: 'file'; readonly path: string } & FileForm)
   /**
-   * A random value, made when Vault has none for the field, and kept ever after. `alphabet` has each character once.
+   * A random value, generated once if Vault has no value for the field. `alphabet` contains no duplicate characters.
    */
   | { readonly kind: 'generate'; readonly length: number; readonly alphabet: string }
-  /** Asked on the terminal when the field is absent in Vault; kept ever after. */
+  /** A value that is prompted for once, if Vault has no value for the field. */
   | { readonly kind: 'prompt'; readonly question: string }
-  /** Another KV v2 entry of the same Vault: mount-relative path and field. */
+  /** A field of another KV v2 entry in the same Vault. `path` is relative to the mount. */
   | { readonly kind: 'vault'; readonly path: string; readonly field: string }
 
 /** Where a declaration is written, for messages. Line and column start at 1. */
@@ -30,32 +30,35 @@ export interface Position {
 }
 
 /**
- * The fields of an entry: from the dotted path (`password`, `extra.read_only`, `value`) to the reference. A dot inside
- * of a key is written `\.`. A connection may have a field `uri` in place of the others.
+ * An entry's references by dotted field name (`password`, `extra.read_only`, `value`). A dot inside a key is escaped as
+ * `\.`. A connection may have a `uri` field instead of the other fields.
  */
 export type Fields = ReadonlyMap<string, Reference>
 
 /** One KV v2 entry that the hub declares. */
 export interface DeclaredEntry {
   readonly kind: 'connection' | 'variable' | 'secret'
-  /** conn_id, variable key, or `<project>/<name>` for a project secret. */
+  /** The conn_id, the variable key, or `<project>/<name>` for a service secret. */
   readonly id: string
   readonly project: string
-  /** Below the mount, without `data/`: `airflow/connections/project_trading_ibkr`. */
+  /** The path relative to the mount, without `data/`: `airflow/connections/project_trading_ibkr`. */
   readonly path: string
-  /** Further paths that Plenum keeps equal to `path`, for readers that cannot reach it. Default: none. */
+  /** Additional paths that Plenum keeps in sync with `path`, for clients that cannot read `path`. Default: none. */
   readonly copies?: readonly string[] | undefined
-  /** The other projects whose tasks may read it where teams are apart. Default: none. */
+  /** The other projects whose tasks may read the entry under team isolation. Default: none. */
   readonly sharedWith?: SharedWith
-  /** `external`: someone else writes it. It must exist; Plenum never touches it and `fields` is empty. */
+  /**
+   * True if the value is set outside plenum.yaml. The entry must exist, Plenum never modifies it, and `fields` is
+   * empty.
+   */
   readonly external: boolean
   readonly fields: Fields
-  /** How its value is replaced. Default: it is not. */
+  /** How the entry's value is rotated. Default: no rotation. */
   readonly rotate?: RotationRule
-  /** Whether `airflow.options` names it as `core.fernet_key`. Airflow reads its field `value`. */
+  /** True if `airflow.options` maps `core.fernet_key` to this entry. Airflow reads its `value` field. */
   readonly isFernetKey?: true
   readonly at: Position
-  /** What the overrides of the hub's environment say about it. `fields` has the result. Default: nothing. */
+  /** The current environment's override of this entry, if any. It is already applied to `fields`. */
   readonly override?: Override
 }
 
@@ -63,15 +66,15 @@ export interface Override {
   readonly environment: string
   readonly at: Position
   /**
-   * The fields and keys of `extra` that it sets or takes away, each with whether the project declares it too. Undefined:
-   * it is the whole entry.
+   * The fields and `extra` keys that the override sets or removes, each mapped to whether the project also declares it.
+   * Undefined if the override replaces the whole entry.
    */
   readonly parts?: ReadonlyMap<string, boolean> | undefined
-  /** The project does not declare the entry. */
+  /** True if only the override declares the entry, and the project does not. */
   readonly isOnlyHere: boolean
 }
 
-/** The absolute path of a file, and the keys from its top to a value. */
+/** A location in a YAML file: the file's absolute path and the key path to a value. */
 export interface WrittenPlace {
   readonly file: string
   readonly keys: readonly string[]
@@ -82,23 +85,29 @@ export type SharedWith = 'all' | readonly string[]
 export interface Project {
   readonly name: string
   readonly owner: string | undefined
-  /** The absolute path of the project's own file. Not there when it stands in plenum.yaml. */
+  /** The absolute path of the project file. Absent if the project is declared in plenum.yaml. */
   readonly file?: string
-  /** The name of its folders, roles and credentials, which a renamed project keeps. Default: `name`. */
+  /**
+   * The name used for the project's folders, roles and credentials. It stays the same when the project is renamed.
+   * Default: `name`.
+   */
   readonly vaultName?: string
-  /** All that its references may name. Default: no list. */
+  /** The sources that the project's references may use. Default: no allow list. */
   readonly allow?: AllowList
 }
 
-/** Patterns in which `*` matches any characters of a name. A path also covers everything below it. */
+/**
+ * The allowed sources as patterns, in which `*` matches any characters within a name. A path also covers everything
+ * under it.
+ */
 export interface AllowList {
   readonly env: readonly string[]
-  /** As written: absolute, or relative to the hub's folder. */
+  /** File patterns as written in plenum.yaml: absolute, or relative to the hub's folder. */
   readonly files: readonly string[]
   readonly vault: readonly string[]
 }
 
-/** A reference that is refused, or has no usable value. */
+/** A reference that is not allowed or has no usable value. */
 export interface BrokenReference {
   readonly entry: DeclaredEntry
   readonly field: string
@@ -110,9 +119,9 @@ export type VaultTarget =
   | {
       readonly kind: 'embedded'
       readonly agent?: AgentRule | undefined
-      /** Airflow runs in containers, which mount a folder of credentials. */
+      /** True if Airflow runs in containers, which mount a credential folder. */
       readonly containers?: boolean | undefined
-      /** A second address, beside loopback, at which containers reach the server: `172.17.0.1:8200`. */
+      /** An additional, non-loopback address at which containers reach the server: `172.17.0.1:8200`. */
       readonly listen?: string | undefined
     }
   | {
@@ -120,24 +129,27 @@ export type VaultTarget =
       readonly agent?: AgentRule | undefined
       readonly containers?: boolean | undefined
       readonly address: string
-      /** Addresses of further nodes of its cluster. */
+      /** The addresses of the cluster's other nodes. */
       readonly otherAddresses: readonly string[]
-      /** What Airflow is given in place of `address`. */
+      /** The address that Airflow uses instead of `address`. */
       readonly airflowAddress: string | undefined
-      /** The parent of the roles' folders on Airflow's machines. Undefined: Airflow reads them where Plenum writes them. */
+      /**
+       * The parent of the credential folders on Airflow's machines. If undefined, Airflow reads them from the path that
+       * Plenum writes them to.
+       */
       readonly airflowCredentialsDir?: string | undefined
       readonly namespace: string | undefined
       readonly caCert: string | undefined
       readonly clientCert: string | undefined
       readonly clientKey: string | undefined
       readonly auth: VaultAuth
-      /** Only Vault's administrator writes mounts, policies and roles. */
+      /** True if only the Vault administrator may write mounts, policies and roles. */
       readonly confined?: boolean | undefined
-      /** How Airflow logs in there. Undefined: with AppRole, and a secret_id that Plenum issues. */
+      /** How Airflow logs in to this Vault. Default: AppRole, with a secret ID that Plenum issues. */
       readonly airflowAuth?: PlatformLogin | undefined
-      /** How the workers of each project log in where teams are apart. Those not named use AppRole. */
+      /** How each project's workers log in under team isolation. Projects that are not listed use AppRole. */
       readonly teamAuth?: ReadonlyMap<string, PlatformLogin> | undefined
-      /** The pipelines that sign in with their own token: that of the whole hub, and those of teams. */
+      /** The hub-wide and team pipelines that log in with their CI system's token. */
       readonly pipelines?: readonly DeclaredPipeline[] | undefined
     }
 
@@ -146,12 +158,12 @@ export interface Pipeline {
   readonly system: 'github' | 'gitlab'
   readonly repository: string
   readonly branch: string
-  /** The JWT method, below `auth/`. Default: `system`. */
+  /** The mount path of the JWT auth method, under `auth/`. Default: the value of `system`. */
   readonly mount?: string | undefined
   readonly claims?: Readonly<Record<string, string>> | undefined
 }
 
-/** What one pipeline applies. Without a project it is the whole hub. */
+/** The environment and project that a pipeline applies. Without a project, it applies the whole hub. */
 export interface PipelineScope {
   readonly environment: string
   readonly project?: string | undefined
@@ -160,15 +172,15 @@ export interface PipelineScope {
 export type DeclaredPipeline = Pipeline & PipelineScope
 
 export type VaultAuth =
-  /** VAULT_TOKEN, else `~/.vault-token`, as the Vault CLI does. */
+  /** Uses VAULT_TOKEN, falling back to `~/.vault-token`, like the Vault CLI. */
   | { readonly kind: 'ambient' }
   | { readonly kind: 'token'; readonly token: Reference }
   | { readonly kind: 'approle'; readonly mount: string; readonly roleId: Reference; readonly secretId: Reference }
 
 /**
- * How a reader of secrets logs in with the identity that its platform gives it, so that no credential is issued or
- * stored for it. `mount` is the path of the auth method below `auth/`. The platform keeps a fresh token in `tokenFile`,
- * a path on the reader's machine.
+ * Settings for a client that logs in with its platform identity, so that no credential needs to be issued or stored.
+ * `mount` is the path of the auth method under `auth/`. `tokenFile` is the file on the client's machine in which the
+ * platform keeps a fresh token.
  */
 export type PlatformLogin =
   | {
@@ -184,7 +196,7 @@ export type PlatformLogin =
       readonly mount: string
       readonly tokenFile: string
       readonly audience: string
-      /** The values that each claim of the token may have. The subject is the claim `sub`. */
+      /** The allowed values of each token claim. The subject is the `sub` claim. */
       readonly claims: ReadonlyMap<string, readonly string[]>
     }
 
@@ -194,18 +206,18 @@ export interface Hub {
   readonly file: string
   readonly folder: string
   readonly airflow: {
-    /** `3.3` */
+    /** The Airflow version, such as `3.3`. */
     readonly version: string
     /** Version of apache-airflow-providers-hashicorp: `4.8` */
     readonly provider: string
     /**
-     * The options of Airflow itself that it reads from Vault: from the option's name (`core.fernet_key`) to the id of
-     * the secret that holds it in its field `value`.
+     * The Airflow configuration options that are read from Vault. Maps an option name (`core.fernet_key`) to the id of
+     * the service secret whose `value` field contains the option's value.
      */
     readonly options: ReadonlyMap<string, string>
-    /** Whether the hub has a role and settings for the page inside Airflow. Default false. */
+    /** Whether the hub has a role and settings for the web UI inside Airflow. Default: false. */
     readonly page?: boolean | undefined
-    /** The address of the web UI, for that page's links. */
+    /** The URL of Plenum's web UI, which the page inside Airflow links to. */
     readonly uiUrl?: string | undefined
   }
   readonly vault: {
@@ -214,39 +226,48 @@ export interface Hub {
     readonly variables: string
     readonly projects: string
   }
-  /** Whether each team has folders and a role of its own; `layout.ts` has the paths. Default: all share one. */
+  /**
+   * The team isolation mode, which gives each team its own folders and role (see `layout.ts`). By default all teams
+   * share them.
+   */
   readonly teams?: 'moving' | 'apart' | undefined
-  /** The name of its embedded store in the user's data folder. Default: the store is in `.plenum`. */
+  /** The name of the hub's embedded store in the user's data folder. By default the store is in `.plenum`. */
   readonly store?: string | undefined
-  /** Absolute paths. */
+  /** The absolute paths of the env files. */
   readonly envFiles: readonly string[]
   /** The `env_files` that only other environments read. Default: none. */
   readonly otherEnvFiles?: readonly string[]
   readonly environments: ReadonlyMap<string, VaultTarget>
-  /** Where the overrides stand, for each environment that has some or has its own `env_files`. Default: none has. */
+  /** The location of the overrides of each environment that has overrides or its own `env_files`. Default: none. */
   readonly overrides?: ReadonlyMap<string, WrittenPlace>
   readonly projects: readonly Project[]
   readonly entries: readonly DeclaredEntry[]
-  /** The entries that the overrides of its environment take away, as `kind:id`. Default: none. */
+  /** The entries that the current environment's overrides exclude, as `kind:id`. Default: none. */
   readonly leftOut?: ReadonlySet<string>
-  /** The hub was loaded for this project `alone`, and lacks entries of others. Default: it has all. */
+  /**
+   * The project that the hub was loaded for in `alone` mode, in which other projects' entries are missing. Undefined if
+   * the hub is complete.
+   */
   readonly onlyFor?: string | undefined
-  /** In a hub that was loaded `by-project`: the references for which a plan leaves their projects out. Default: none. */
+  /**
+   * The broken references of a hub loaded in `by-project` mode. A plan skips the projects that contain them. Default:
+   * none.
+   */
   readonly broken?: readonly BrokenReference[]
 }
 
-/** An error or a warning about plenum.yaml. With an error there is no `Hub`; a warning is only shown. */
+/** An error or warning about plenum.yaml. An error prevents the hub from loading, while a warning is only displayed. */
 export interface HubMessage {
   readonly severity: 'error' | 'warning'
-  /** Stable, documented in docs/errors.md: `hub-unknown-key`, `hub-clear-secret`, ... */
+  /** A stable code, documented in docs/errors.md, such as `hub-unknown-key` or `hub-clear-secret`. */
   readonly code: string
   readonly at: Position
   /**
-   * Dotted path in the hub: `projects.trading.connections.x.password`. It is the same when the project has a file of
-   * its own.
+   * The dotted path within the hub, such as `projects.trading.connections.x.password`. It is the same whether or not
+   * the project has its own file.
    */
   readonly path: string
-  /** What is wrong; then, in `hint`, what to write instead. */
+  /** Describes the problem. `hint` says how to fix it. */
   readonly text: string
   readonly hint: string | undefined
 }
@@ -256,8 +277,10 @@ export type HubResult =
   | { readonly kind: 'errors'; readonly errors: readonly HubMessage[]; readonly warnings: readonly HubMessage[] }
 
 /**
- * A field whose reference was followed. `value`: the value itself. `keep`: the value that Vault has, or a new one, made
- * as `make` says, when Vault has none. `vault`: to be copied from this field of another entry.
+ * A field after its reference is resolved.
+ * - `value`: the resolved value.
+ * - `keep`: keep the value in Vault, or create one as `make` specifies if there is none.
+ * - `vault`: copy the value from a field of another entry.
  */
 export type ResolvedField =
   | { readonly kind: 'value'; readonly value: Sensitive<Json> }
@@ -266,12 +289,15 @@ export type ResolvedField =
 
 export interface RotationRule {
   readonly by: 'postgres' | 'mysql' | 'generate' | 'command' | 'hand'
-  /** Undefined: only when somebody asks for it. */
+  /** The rotation interval. If undefined, the entry is rotated only on request. */
   readonly everyMs: number | undefined
-  /** The old value stays valid at least so long after Vault has the new one. */
+  /** The minimum time for which the old value stays valid after the new one is stored in Vault. */
   readonly graceMs: number
   readonly field: string
-  /** The id of the connection that changes the passwords of `users`. Undefined: the user changes its own. */
+  /**
+   * The id of the connection used to change the passwords of `users`. If undefined, the database user changes its own
+   * password.
+   */
   readonly admin: string | undefined
   readonly users: readonly string[]
   readonly command: readonly string[]

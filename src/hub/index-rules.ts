@@ -1,8 +1,8 @@
 /**
- * The policy rules that keep the indexes and change lists current. Pure.
+ * The policy rules needed to keep indexes and change lists up to date. Pure.
  *
- * Invariant: none of them reaches an entry, and everything works without them. So a policy that differs only in these rules
- * never blocks an apply.
+ * Invariant: these rules grant no access to entries, and everything works without them. A policy that differs only in
+ * these rules therefore never blocks an apply.
  */
 import { changeListPath, indexPath, WHOLE_HUB } from './entry-index.ts'
 import type { Hub } from './hub.ts'
@@ -12,7 +12,7 @@ import type { PolicyRule } from './policy-text.ts'
 const why = "keep the web UI's index current"
 const capabilities = ['create', 'read', 'update'] as const
 
-/** Without `project`, for all change lists of the hub. */
+/** Returns the rules for a project's change list, or for all of the hub's change lists if `project` is omitted. */
 export function changeListRules(hub: Hub, project?: string): PolicyRule[] {
   const names =
     project === undefined
@@ -25,14 +25,17 @@ export function changeListRules(hub: Hub, project?: string): PolicyRule[] {
   }))
 }
 
-/** For the project's index and its change list. */
+/** Returns the rules for a project's index and change list. */
 export function indexRules(hub: Hub, project: string): PolicyRule[] {
   const first = `${hub.vault.mount}/data/${indexPath(hub.name, vaultNameOf(hub, project))}`
   const parts = [{ exact: first }, { below: first }].map((path) => ({ path, capabilities, why }))
   return [...parts, ...changeListRules(hub, project)]
 }
 
-/** The records have dates and stages. The values of a rotation are in another folder. */
+/**
+ * Returns the rule for reading rotation records. They contain only dates and stages, and secret values are stored in
+ * another folder.
+ */
 export function rotationDatesRule(hub: Hub): PolicyRule {
   return { path: { below: `${hub.vault.mount}/data/${ownFolder(hub)}/rotation/records` }, capabilities: ['read'], why }
 }

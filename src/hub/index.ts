@@ -1,13 +1,13 @@
 /**
- * Everything about plenum.yaml: this folder reads and checks it, and knows which Vault path each Airflow object has
- * (`layout.ts`) and who may read it (`access.ts`). It is the only folder that knows both vocabularies, Airflow's and
- * Vault's. It opens no connection, reads no file by itself and writes nothing.
+ * Loads and validates plenum.yaml, and defines each entry's Vault path (`layout.ts`) and who may read it (`access.ts`).
+ * This is the only folder that maps Airflow's concepts to Vault's. It opens no connections, writes nothing and reads
+ * files only through its caller.
  *
- *   loadHub        turns the text into a Hub, or lists everything that is wrong with it
- *   resolveEntry   turns the references of an entry, such as { env: NAME }, into values
- *   assembleData   makes the data that Vault stores from the fields of an entry; flattenData does the reverse
+ *   loadHub        parses the text into a Hub, or lists all of its errors
+ *   resolveEntry   resolves an entry's references, such as { env: NAME }, to values
+ *   assembleData   builds the data to store in Vault from an entry's fields (flattenData is the reverse)
  *   declareEntries adds entries to the text of plenum.yaml
- *   accessOf       makes the policies and roles of a hub
+ *   accessOf       builds a hub's policies and roles
  */
 export { namePrefix } from './access-policies.ts'
 export { isTimerRole, TIMER, timerRoleName } from './timers.ts'

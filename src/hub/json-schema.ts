@@ -1,4 +1,4 @@
-/** The structure of plenum.yaml, and of a project's own file, as JSON Schema (draft 2020-12), for editors. */
+/** Generates JSON Schemas (draft 2020-12) of plenum.yaml and project files, for use in editors. */
 import { z } from 'zod'
 import { EMPTY_IN_HUB, EMPTY_IN_PROJECT, type EmptyKey } from './empty-keys.ts'
 import { EDITED_HUB, EDITED_PROJECT } from './schema.ts'
@@ -14,7 +14,7 @@ export function projectJsonSchema(): object {
 type Schema = z.core.JSONSchema.JSONSchema
 
 function schemaOf(type: z.ZodType, empty: EmptyKey): object {
-  // `input`: keys with a default may be left out.
+  // `io: 'input'` makes keys that have a default optional.
   return withEmptyKeys(z.toJSONSchema(type, { target: 'draft-2020-12', io: 'input' }), empty)
 }
 

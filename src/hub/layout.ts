@@ -1,31 +1,34 @@
 /**
- * The Vault path of each Airflow object. Paths are relative to the mount and have no `data/`, which Vault's clients
- * add. They are exactly what Airflow's backend builds: `<connections>/<conn_id>`, nothing cleaned, nothing encoded.
+ * Computes the Vault path of each entry. Paths are relative to the mount and omit `data/`, which Vault clients add.
+ * They match exactly what Airflow's backend builds: `<connections>/<conn_id>`, without normalization or encoding.
  *
- * | `teams`  | the original                   | its copies                                       |
- * |----------|--------------------------------|--------------------------------------------------|
- * | together | `<connections>/<id>`           | none                                             |
- * | moving   | `<connections>/<id>`           | in its owner's folder, and wherever it is shared |
- * | apart    | `<connections>/<project>/<id>` | wherever it is shared                            |
+ * | `teams`  | original                       | copies                                             |
+ * |----------|--------------------------------|----------------------------------------------------|
+ * | together | `<connections>/<id>`           | none                                               |
+ * | moving   | `<connections>/<id>`           | in its owner's folder, and wherever it is shared   |
+ * | apart    | `<connections>/<project>/<id>` | wherever it is shared                              |
  *
- * Sharing makes copies and never moves the original. A reader lists only folders that it may read whole, because the
- * backend gives up at the first 403.
+ * Sharing creates copies and never moves the original. A client is configured only with folders that it can read in
+ * full, because the backend stops at the first 403.
  */
 import { takesPathLists } from '../airflow/index.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
 
-/** The folder beside those of the teams that every process of Airflow may read. */
+/** The name of the folder, next to the team folders, that every Airflow process may read. */
 export const SHARED = 'shared'
 
 export type ObjectKind = 'connection' | 'variable'
 export const OBJECT_KINDS: readonly ObjectKind[] = ['connection', 'variable']
 
-/** What decides the paths. */
+/** The hub settings that determine Vault paths. */
 export type Layout = Pick<Hub, 'vault' | 'teams' | 'projects' | 'airflow'>
 
 export type EntryPaths = Pick<DeclaredEntry, 'path' | 'copies'>
 
-/** `team` is a project's name in Vault, or `shared`. Without it this is the common folder, which holds the others. */
+/**
+ * Returns the folder for connections or variables. `team` is a project's Vault name or `shared`. If it is omitted,
+ * returns the common folder that contains the team folders.
+ */
 export function objectFolder(vault: Hub['vault'], kind: ObjectKind, team?: string): string {
   const common = kind === 'connection' ? vault.connections : vault.variables
   return team === undefined ? common : `${common}/${team}`
@@ -48,12 +51,15 @@ export function pathsOfObject(
   return hub.teams === 'apart' ? { path: at(own), copies } : { path: at(), copies: [at(own), ...copies] }
 }
 
-/** A provider that takes one path needs a copy in the folder of each team. */
+/**
+ * Returns the folders for an entry that is shared with all teams. If the provider supports only one lookup path, every
+ * team's folder needs a copy.
+ */
 function foldersForAll(hub: Layout): string[] {
   return takesPathLists(hub.airflow.provider) ? [SHARED] : teamFolders(hub)
 }
 
-/** The names of all folders inside the common one. */
+/** Returns the names of the team folders, including `shared`. */
 export function teamFolders({ teams, projects }: Layout): string[] {
   return teams === undefined ? [] : [SHARED, ...projects.map(({ name, vaultName = name }) => vaultName)]
 }
@@ -65,39 +71,45 @@ export function vaultNameOf(
   return projects.find(({ name }) => name === project)?.vaultName ?? project
 }
 
-/** The declared project that has this name, now or in Vault. */
+/** Returns the name of the declared project whose name or Vault name is `known`. */
 export function projectNamed({ projects }: Pick<Hub, 'projects'>, known: string | undefined): string | undefined {
   return projects.find(({ name, vaultName = name }) => known === name || known === vaultName)?.name
 }
 
 /**
- * The key of one of Airflow's own options, which the secret `<project>/<name>` holds. Airflow looks at
- * `<config_path>/<key>`, and its `config_path` is the folder of the projects.
+ * Returns the lookup key of an Airflow option that is stored in the service secret `<project>/<name>`. Airflow reads
+ * `<config_path>/<key>`, where `config_path` is the projects folder.
  */
 export function optionKey(hub: Layout, secret: string): string {
   return secret.replace(/^[^/]+/, (project) => vaultNameOf(hub, project))
 }
 
-/** The folder of Plenum's own data: the key of sync, and what `import --finish` can put back. */
+/** Returns the folder for Plenum's own data, such as sync's key and the undo records of `import --finish`. */
 export function ownFolder(hub: Pick<Hub, 'name'>): string {
   return `${OWN_ROOT}/${hub.name}`
 }
 
-/** The record of the revocations that a confined hub has not finished. */
+/** Returns the path of the record of a confined hub's unfinished revocations. */
 export function pendingRevocationsPath(hub: Pick<Hub, 'name'>): string {
   return `${ownFolder(hub)}/pending-revocations`
 }
 
 export const OWN_ROOT = 'plenum'
 
-/** The digests of revoked values are stored apart for what Airflow reads and for service secrets, as their readers differ. */
+/**
+ * Digests of revoked values are stored separately for Airflow's entries and for service secrets, because different
+ * clients read them.
+ */
 export const REVOKED_KINDS = ['airflow', 'secrets'] as const
 
 export function revokedFolder(hub: Pick<Hub, 'name'>, kind: (typeof REVOKED_KINDS)[number]): string {
   return `${ownFolder(hub)}/revoked/${kind}`
 }
 
-/** `_` stands for no project, and is not a valid name of one. */
+/**
+ * Returns the path of a project's digests of revoked values. Entries without a project use `_`, which is not a valid
+ * project name.
+ */
 export function revokedPath(
   hub: Pick<Hub, 'name' | 'projects'>,
   { kind, project = '_' }: { readonly kind: DeclaredEntry['kind']; readonly project?: string | undefined },
@@ -105,12 +117,15 @@ export function revokedPath(
   return `${revokedFolder(hub, kind === 'secret' ? 'secrets' : 'airflow')}/${vaultNameOf(hub, project)}`
 }
 
-/** The folder with the secrets of a project's own services. */
+/** Returns the folder of a project's service secrets. */
 export function projectFolder(hub: Layout, project: string): string {
   return `${hub.vault.projects}/${vaultNameOf(hub, project)}`
 }
 
-/** The folders that hold a project's originals. Until teams are apart, the first two are common to all. */
+/**
+ * Returns the folders that contain a project's original entries. Unless the hub has `teams: apart`, all projects use
+ * the same connection and variable folders.
+ */
 export function foldersOfProject(hub: Layout, project: string): string[] {
   const team = hub.teams === 'apart' ? vaultNameOf(hub, project) : undefined
   return [...OBJECT_KINDS.map((kind) => objectFolder(hub.vault, kind, team)), projectFolder(hub, project)]

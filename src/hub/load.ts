@@ -1,10 +1,13 @@
 /**
- * Turns the text of plenum.yaml into a `Hub` in four steps: parse the YAML, with the files of projects that have their
- * own and the overrides of one environment; check the structure;
- * normalise; check the rules. Pure: environment variables and files are passed in.
+ * Turns the text of plenum.yaml into a `Hub`. Pure: environment variables and files are passed in.
  *
- * All mistakes are reported together: a part that does not fit is taken out, and the rest is checked further. Only text
- * that is not YAML ends the check early.
+ * 1. Parse the YAML, including project files and one environment's overrides.
+ * 2. Validate the structure.
+ * 3. Normalise.
+ * 4. Check the rules.
+ *
+ * All errors are reported together: invalid parts are removed and validation continues with the rest. Only a YAML
+ * syntax error stops it early.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { type HubDocument, type ParsedText, parseText, readDocument } from './document.ts'
@@ -28,21 +31,22 @@ export interface LoadOptions {
   readonly text: string | ParsedText
   readonly env: EnvSource
   readonly files: HubFiles
-  /** Files of projects that are not written yet, by absolute path. */
+  /** The content of project files that have not been saved yet, by absolute path. */
   readonly projectTexts?: ReadonlyMap<string, ParsedText>
   readonly references?: ReferenceCheck
-  /** The environment whose overrides and `env_files` count. Default: `dev`. */
+  /** The environment whose overrides and `env_files` apply. Default: `dev`. */
   readonly environment?: string
 }
 
 /**
- * Whether `env` and `file` references have to lead somewhere. `unchecked` is for what needs no values: showing the
- * settings of Airflow, stopping a server. `project`: only those of this project have to. Default: `required`.
+ * Controls which `env` and `file` references must resolve.
  *
- * `by-project` is like `required`, but where teams are apart, a broken reference goes into the hub's `broken` and is
- * no error. A plan then leaves its project out.
- *
- * With `alone`, the files of other teams may be left out. Such a hub serves only to plan and apply that project.
+ * - `required` (default): all of them.
+ * - `by-project`: like `required`, but with `teams: apart` a broken reference is added to the hub's `broken` list
+ *   instead of being an error. A plan then skips its project.
+ * - `unchecked`: none. For commands that need no values, such as showing Airflow's settings or stopping a server.
+ * - `{ project }`: only that project's. With `alone`, other teams' files may be skipped, and the hub can only be used
+ *   to plan and apply that project.
  */
 export type ReferenceCheck =
   | 'required'
@@ -55,14 +59,15 @@ export function loadHub(options: LoadOptions): HubResult {
   const own = readDocument(file, typeof text === 'string' ? parseText(text) : text)
   const alone = typeof references === 'object' && references.alone === true ? references.project : undefined
   const base = withProjectFiles(own, { file, env, files, texts: projectTexts, alone })
-  // Before the overrides, where an empty value removes a key.
+  // Resolve empty keys before applying overrides, because an empty value in an override removes the key.
   const filled = base.plain === undefined ? base : { ...base, plain: withoutEmptyKeys(base.plain) }
   const document = withOverrides(filled, { file, files, environment })
   const { findings, plain } = document
   const written = plain === undefined ? undefined : readStructure(plain, document)
   if (written === undefined) return { kind: 'errors', errors: findings.errors, warnings: findings.warnings }
   const draft = normalise(written, document, file)
-  // Only the files of other teams tell where the entry lies from which an override copies a value.
+  // A `vault` reference may point at another team's entry, whose path only that team's file can provide. Reload with
+  // all files.
   if (alone !== undefined && document.unread !== undefined && draft.entries.some(copiesValue))
     return loadHub({ ...options, references: { project: alone } })
   const layers = references === 'unchecked' ? undefined : readEnvLayers(draft.hub.envFiles, env, files)
@@ -73,7 +78,7 @@ export function loadHub(options: LoadOptions): HubResult {
   const malformed = broken === undefined ? [] : malformedReferences(document, draft.entries)
   broken?.push(...malformed)
   const errors = findings.errors.filter((error) => malformed.every(({ message }) => message !== error))
-  // A team is not told what another one could do better in its own file.
+  // When loading one project, hide the warnings about other teams' project files.
   const others = new Set([...document.projectFiles].flatMap(([name, path]) => (name === project ? [] : path)))
   const warnings = findings.warnings.filter(({ at }) => project === undefined || !others.has(at.file))
   const hub = {
@@ -84,7 +89,10 @@ export function loadHub(options: LoadOptions): HubResult {
   return errors.length > 0 ? { kind: 'errors', errors, warnings } : { kind: 'hub', hub, warnings }
 }
 
-/** Those of the errors that are about the form of a reference. Its entry is known, and lacks that field. */
+/**
+ * Returns the errors about malformed references as broken references. In each case the entry was loaded without that
+ * field.
+ */
 function malformedReferences(
   { plain = null, findings }: HubDocument,
   entries: readonly DraftEntry[],
@@ -96,7 +104,8 @@ function malformedReferences(
     return { entry: found.entry, field: message.path.slice(dottedPath(found.path).length + 1) || 'value', message }
   })
   if (malformed.length === 0) return []
-  // `readStructure` must have removed nothing from the projects that are still applied.
+  // Treat the references as broken only if `readStructure` removed nothing from the projects that will still be
+  // applied.
   const rest = malformed.reduce((all, { entry }) => removed(all, ['projects', entry.project]), plain)
   return WRITTEN_HUB.safeParse(rest).success ? malformed : []
 }
@@ -105,7 +114,9 @@ function copiesValue({ fields }: DraftEntry): boolean {
   return fields.some(({ reference }) => reference.kind === 'vault')
 }
 
-/** Stand-ins for what is missing or wrong at the top, so that the rest can be checked. Never part of a result. */
+/**
+ * Placeholders for missing or invalid top-level keys, so that validation can continue. They never appear in a result.
+ */
 const STAND_INS: Readonly<Record<string, Json>> = {
   version: 1,
   hub: 'hub',
@@ -113,17 +124,20 @@ const STAND_INS: Readonly<Record<string, Json>> = {
   projects: {},
 }
 
-const UNEXPLAINED: Complaint = { code: 'hub-type', text: 'this value is not possible here' }
+const UNEXPLAINED: Complaint = { code: 'hub-type', text: 'invalid value' }
 
-/** How often parts that do not fit are taken out. Each round finds mistakes that the one before has hidden. */
+/**
+ * The maximum number of passes that remove invalid parts. Each pass can reveal errors that were hidden in the previous
+ * one.
+ */
 const MAX_ROUNDS = 20
 
-/** The file as far as its structure is right; undefined when nothing is left to check. */
+/** Validates the file's structure and returns its valid parts, or undefined if nothing is left to check. */
 function readStructure(plain: Json, { findings }: HubDocument): WrittenHub | undefined {
   const first = WRITTEN_HUB.safeParse(plain)
   if (first.success) return first.data
   explainIssues(first.error.issues, plain, findings)
-  // In case `explainIssues` had no message: a file that does not fit must never pass for one that does.
+  // Report a generic error if `explainIssues` reported none, so that an invalid file is never accepted.
   const [issue] = first.error.issues
   if (findings.errors.length === 0) findings.error({ path: docPath(issue?.path ?? []), on: 'value' }, UNEXPLAINED)
   if (!isMapping(plain)) return undefined
@@ -142,7 +156,7 @@ function readStructure(plain: Json, { findings }: HubDocument): WrittenHub | und
   return undefined
 }
 
-/** Removes the value at the path. Where a required key is missing, the mapping that should have it is removed. */
+/** Removes the value at the path. If the path is a missing required key, removes its parent mapping. */
 function without(plain: Json, path: DocPath): Json {
   const there = valueAt(plain, path) !== undefined || path.length === 0 ? path : path.slice(0, -1)
   return there.length === 0 ? plain : removed(plain, there)

@@ -1,15 +1,20 @@
 /**
- * The mark that says whether the provider accepted a rotated entry, such as `plenum-login: works 7`. Pure.
+ * Reads and writes the mark that records whether a login with a rotated entry succeeded, such as `plenum-login: works
+ * 7`. Pure.
  *
- * It is stored in custom_metadata, so the monitor reads it without reading a value, and it follows renames and moves.
+ * The mark is stored in custom_metadata, so the monitor can read it without reading the value, and it survives renames
+ * and moves.
  *
- * Invariant: the mark vouches for one version. A writer that does not know about it leaves the entry untested.
+ * Invariant: the mark applies to one version only. If a writer does not update the mark, the new version counts as
+ * untested.
  */
 import type { RotationRule } from './hub.ts'
 
 export const LOGIN = 'plenum-login'
 
-/** An `expiring` login works, and will stop working before its next rotation. */
+/**
+ * The result of a login test. `expiring` means that the login works now but will stop working before its next rotation.
+ */
 export type LoginState = 'works' | 'expiring' | 'stale' | 'untested'
 
 type Marks = Readonly<Record<string, string>>
@@ -18,7 +23,7 @@ export function loginMark(state: LoginState, version: number): Marks {
   return { [LOGIN]: `${state} ${version}` }
 }
 
-/** Undefined without a mark. A damaged one counts as untested. */
+/** Parses the login mark, or returns undefined if there is none. A malformed mark counts as untested. */
 export function readLoginMark(marks: Marks): { readonly state: LoginState; readonly version: number } | undefined {
   const text = marks[LOGIN]
   if (text === undefined) return undefined
@@ -29,14 +34,17 @@ export function readLoginMark(marks: Marks): { readonly state: LoginState; reado
   }
 }
 
-/** Whether a change of this field can change the result of a login. */
+/** Checks whether changing the field `name` can affect whether a login succeeds. */
 export function affectsLogin({ by, field }: Pick<RotationRule, 'by' | 'field'>, name: string): boolean {
   if (name === field || field.startsWith(`${name}.`) || ['login', 'host', 'port', 'conn_uri', 'uri'].includes(name))
     return true
   return (by === 'postgres' || by === 'mysql') && (['schema', 'extra'].includes(name) || name.startsWith('extra.ssl'))
 }
 
-/** The marks for `version`, which differs from the version before it in the fields `changed`. */
+/**
+ * Returns the marks for a new `version`. The previous version's login mark carries over unless one of the `changed`
+ * fields affects the login.
+ */
 export function carryLoginMark(
   marks: Marks,
   rule: RotationRule | undefined,

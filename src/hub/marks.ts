@@ -1,8 +1,8 @@
 /**
- * The marks by which Plenum knows its own secrets in Vault: keys of KV v2 `custom_metadata`. They lie with the secret,
- * so there is no state file.
+ * Marks are the KV v2 `custom_metadata` keys that identify the secrets that Plenum manages. They are stored with each
+ * secret, so Plenum needs no state file.
  *
- * Invariant: what others put into custom_metadata stays; Plenum's own keys are replaced as a whole.
+ * Invariant: other keys in custom_metadata are preserved, and Plenum's keys are always replaced together.
  */
 import { LOGIN } from './login-mark.ts'
 
@@ -10,40 +10,46 @@ export const MANAGED_BY = 'managed-by'
 export const HUB = 'hub'
 export const PROJECT = 'project'
 export const OWNER = 'owner'
-/** The version that Plenum wrote last. A newer one means somebody else wrote. */
+/** The metadata key for the last version that Plenum wrote. Any newer version was written outside Plenum. */
 export const WRITTEN_VERSION = 'plenum-version'
 /**
- * `import` or `sync`: the value came from elsewhere and Vault may hold the only copy. Such an entry is declared
- * `external` or not at all, and is never deleted because it is not declared.
+ * The metadata key that is set to `import` or `sync` if the value came from elsewhere, in which case Vault may have the
+ * only copy. Such an entry is either `external` or undeclared, and is never deleted for being undeclared.
  */
 export const SOURCE = 'source'
 export type MarkedSource = 'import' | 'sync'
 
-/** Set while a copy of a history still has to get its `delete_version_after`, so that a second run knows. */
+/** The metadata key that tells a rerun that a copied history still needs its `delete_version_after` set. */
 export const TIMER_DUE = 'plenum-timer-due'
 
-/** What the last promotion did; `features/promote/record.ts` has the format. */
+/** The metadata key that records the last promotion. See `features/promote/record.ts` for the format. */
 export const PROMOTED = 'plenum-promoted'
-/** The number of older versions that an import is writing. It is removed when all of them are written. */
+/** The metadata key for the number of older versions that an import is writing. It is removed once all are written. */
 export const IMPORT_VERSIONS = 'plenum-import-versions'
 
-/** `rename 3 7`: that command is writing older versions after version 3, and has the current value at version 7. */
+/**
+ * The metadata key that is set while a command writes a history. `rename 3 7` means that a rename is writing older
+ * versions after version 3, and that the current value will be version 7.
+ */
 export const HISTORY_OPEN = 'plenum-history-open'
 
-/** The fields that `plenum set` changed in one checkout's files; `core/replaced/pending-set.ts` has the format. */
+/**
+ * The metadata key for the fields that `plenum set` changed in one checkout's files. See `core/replaced/pending-set.ts`
+ * for the format.
+ */
 export const PENDING_SET = 'plenum-set'
 
-/** The id that an entry had before its last rename. */
+/** The metadata key for an entry's id before its last rename. */
 export const RENAMED_FROM = 'plenum-renamed-from'
 
-/** The keys of change records begin with this; `change-records.ts` has the format. */
+/** The prefix of the metadata keys of change records. See `change-records.ts` for the format. */
 export const CHANGE_PREFIX = 'plenum-change-'
 
 export function isChangeRecord(key: string): boolean {
   return key.startsWith(CHANGE_PREFIX)
 }
 
-/** Plenum's keys; whatever else stands in custom_metadata is somebody else's. */
+/** The custom_metadata keys that Plenum replaces whenever it marks an entry. All other keys are preserved. */
 export const OWN_KEYS: readonly string[] = [MANAGED_BY, HUB, PROJECT, OWNER, WRITTEN_VERSION, SOURCE]
 
 export type CustomMetadata = Readonly<Record<string, string>>
@@ -54,11 +60,11 @@ interface Ownership {
   readonly hub: string
   readonly project: string
   readonly owner: string | undefined
-  /** Default: the value comes from plenum.yaml. */
+  /** Where the value came from. Default: plenum.yaml. */
   readonly source?: MarkedSource | undefined
 }
 
-/** What Plenum writes to custom_metadata, except the version. Vault refuses empty values there. */
+/** Returns the marks to write to custom_metadata, except the version. Omits empty values, which Vault rejects. */
 export function marksOf({ hub, project, owner, source }: Ownership): CustomMetadata {
   const named = owner === undefined || owner === '' ? {} : { [OWNER]: owner }
   const from = source === undefined ? {} : { [SOURCE]: source }
@@ -74,14 +80,16 @@ export function isMarked(metadata: CustomMetadata): boolean {
 }
 
 /**
- * Whether the value came from an import or sync. Vault may then hold the only copy, so the entry is never deleted for
- * not being declared.
+ * Checks whether the value came from an import or sync. Vault may then have the only copy, so the entry is never
+ * deleted for being undeclared.
  */
 export function isBroughtIn(metadata: CustomMetadata): boolean {
   return metadata[SOURCE] !== undefined
 }
 
-/** False if no apply has taken over the entry: it was written as an external one, or by another program. */
+/**
+ * Checks whether an apply has taken over the entry. False if it was written as an external entry or by another program.
+ */
 export function wasApplied(metadata: CustomMetadata): boolean {
   return metadata[WRITTEN_VERSION] !== undefined && !isBroughtIn(metadata)
 }
@@ -93,50 +101,53 @@ export function isFromUi(metadata: CustomMetadata, hub: string): boolean {
   return metadata[SOURCE] === UI_SOURCE && isMarkedFor(metadata, hub)
 }
 
-/** The version that Plenum wrote last; undefined when there is no mark or it is no number. */
+/** Returns the last version that Plenum wrote, or undefined if the mark is missing or not a number. */
 export function writtenVersion(metadata: CustomMetadata): number | undefined {
   const text = metadata[WRITTEN_VERSION]
   return text !== undefined && /^[1-9]\d{0,14}$/.test(text) ? Number(text) : undefined
 }
 
 /**
- * Says so if a command stopped while it wrote a history, oldest version first: the newest may then be an old value.
- * A later `set` or rotation ends that.
+ * Returns a warning if a command was interrupted while writing an entry's history. Histories are written oldest first,
+ * so the newest version may then be an old value. A later `set` or rotation clears the warning.
  */
 export function interruptedHistory(metadata: CustomMetadata, version: number): string | undefined {
   if (writtenVersion(metadata) === version) return undefined
   const [, writer, after, until] = /^(rename|restore) (\d+) (\d+)$/.exec(metadata[HISTORY_OPEN] ?? '') ?? []
   if (version > Number(after) && version < Number(until))
-    return `its ${writer} was interrupted, so version ${version} may be an old value`
+    return `the ${writer} was interrupted, so version ${version} may be an old value`
   const [, from, follows] = /^1 (\S+) \d+ (\d+) open$/.exec(metadata[PROMOTED] ?? '') ?? []
   const isPromoting = from !== undefined && version > Number(follows)
   if (!isPromoting && !(version <= Number(metadata[IMPORT_VERSIONS]))) return undefined
   const command = isPromoting ? `promotion from ${from}` : 'import'
-  return `its ${command} was interrupted, so version ${version} may be an old value`
+  return `the ${command} was interrupted, so version ${version} may be an old value`
 }
 
-/** The custom_metadata to write: what others put there stays, Plenum's own keys are replaced as a whole. */
+/** Returns the custom_metadata to write. Replaces all of Plenum's own keys and preserves the others. */
 export function mergeMarks(present: CustomMetadata, marks: CustomMetadata, version: number): CustomMetadata {
   const kept = Object.entries(present).filter(([key]) => !OWN_KEYS.includes(key))
   return Object.fromEntries([...kept, ...Object.entries(marks), [WRITTEN_VERSION, String(version)]])
 }
 
-/** On a copy: the path of the original that Plenum keeps it equal to. */
+/** The metadata key on a copy that contains the path of its original. */
 const COPY_OF = 'plenum-copy-of'
 
-/** On a copy that was the original before a move. */
+/** The metadata key on a copy that was the original before a move. */
 export const MOVED = 'plenum-moved'
 
 export function isCopy(metadata: CustomMetadata): boolean {
   return metadata[COPY_OF] !== undefined
 }
 
-/** Whether nobody has written to a copy since Plenum did. One without a version in its marks is still being made. */
+/**
+ * Checks that a copy has not been modified since Plenum wrote it. A copy with no version mark is still being created,
+ * and counts as unchanged.
+ */
 export function isUnchangedCopy(metadata: CustomMetadata, version: number): boolean {
   return isCopy(metadata) && (writtenVersion(metadata) ?? version) === version
 }
 
-/** The path of a copy's original. */
+/** Returns the path of a copy's original. */
 export function copiedFrom(metadata: CustomMetadata): string | undefined {
   return metadata[COPY_OF]
 }
@@ -145,18 +156,21 @@ export function isCopyOf(metadata: CustomMetadata, original: string): boolean {
   return metadata[COPY_OF] === original
 }
 
-/** The whole custom_metadata of a copy. Without a version, the copy is still being made. */
+/** Returns the complete custom_metadata of a copy. Omit `version` while the copy is still being created. */
 export function copyMarks(hub: string, original: string, version?: number): CustomMetadata {
   const written = version === undefined ? {} : { [WRITTEN_VERSION]: String(version) }
   return { [MANAGED_BY]: PLENUM, [HUB]: hub, [COPY_OF]: original, ...written }
 }
 
-/** The keys in which `plenum sync` names versions; `features/sync/model/record.ts` says what they mean. */
+/**
+ * The metadata keys in which `plenum sync` stores version numbers. See `features/sync/model/record.ts` for their
+ * meaning.
+ */
 export const SYNC_VERSION = 'sync-version'
 export const SYNC_HELD = 'sync-held'
 export const SYNC_CLAIM: RegExp = /^sync-claim-(?<version>[1-9]\d{0,14})-/
 
-/** The custom_metadata of an entry at its new path, where its versions have numbers that are higher by `shift`. */
+/** Returns a moved entry's custom_metadata, with version numbers increased by `shift` to match its new path. */
 export function movedMarks(metadata: CustomMetadata, shift: number): CustomMetadata {
   const shifted = (version: string): string => String(Math.max(0, Number(version) + shift))
   return Object.fromEntries(

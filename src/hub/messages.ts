@@ -1,42 +1,42 @@
 /**
- * Collects the errors and warnings about plenum.yaml, and formats them for people. Their codes are in `src/base/findings`.
+ * Collects and formats errors and warnings about plenum.yaml. Their codes are defined in `src/base/findings`.
  *
- * Invariant: a message names keys, paths and variables of the file, never a value that may be secret. What follows the
- * colon of a key is never repeated.
+ * Invariant: messages may include keys, paths and variable names from the file, but never a value, because it may be
+ * secret.
  */
 import { relative } from 'node:path'
 import type { HubMessageCode } from '../base/findings/index.ts'
 import type { Hub, HubMessage, Position, Reference } from './hub.ts'
 
-/** Keys and list indexes from the root of plenum.yaml to a value, also where that stands in a project's own file. */
+/** The keys and list indexes from the root of plenum.yaml to a value. Values in project files use the same root. */
 export type DocPath = readonly (string | number)[]
 
 export interface Spot {
   readonly path: DocPath
-  /** Which of the two a message points at: the key, or the value after it. */
+  /** Whether the message points at the key or at its value. */
   readonly on: 'key' | 'value'
 }
 
-/** What is wrong, without its position: `Findings` adds line and column. */
+/** An error or warning without a position. `Findings` adds the line and column. */
 export interface Complaint {
   readonly code: HubMessageCode
   readonly text: string
   readonly hint?: string | undefined
 }
 
-/** Collects the messages of a hub; each is kept once. */
+/** Collects and deduplicates a hub's errors and warnings. */
 export class Findings {
   readonly #messages = new Map<string, HubMessage>()
   readonly #locate: (spot: Spot) => Position
   readonly #projectFiles: readonly string[]
 
-  /** Messages about `projectFiles` come after all others, in this order. */
+  /** Messages about `projectFiles` are sorted after all others, in the order of that list. */
   constructor(locate: (spot: Spot) => Position, projectFiles: readonly string[] = []) {
     this.#locate = locate
     this.#projectFiles = projectFiles
   }
 
-  /** Adds a message that was made elsewhere. */
+  /** Adds a message that already has a position. */
   add(message: HubMessage): void {
     const { at, code, path, text } = message
     const key = `${at.file}:${at.line}:${at.column}:${code}:${path}:${text}`
@@ -44,32 +44,35 @@ export class Findings {
   }
 
   error(spot: Spot, complaint: Complaint): void {
-    this.#say('error', this.#locate(spot), spot.path, complaint)
+    this.#report('error', this.#locate(spot), spot.path, complaint)
   }
 
   warning(spot: Spot, complaint: Complaint): void {
-    this.#say('warning', this.#locate(spot), spot.path, complaint)
+    this.#report('warning', this.#locate(spot), spot.path, complaint)
   }
 
   /**
-   * Adds an error about a key that may be a piece of a value. It tells the key's position and the path to its mapping,
+   * Adds an error about a key that may be part of a secret value. Reports the key's position and its parent's path, but
    * not its name.
    */
   errorAtKey(path: DocPath, complaint: Complaint): void {
-    this.#say('error', this.#locate({ path, on: 'key' }), path.slice(0, -1), complaint)
+    this.#report('error', this.#locate({ path, on: 'key' }), path.slice(0, -1), complaint)
   }
 
-  /** Adds an error about a place that has no path of its own: text that is not YAML, a second key of one name. */
+  /**
+   * Adds an error at an explicit position, for problems that a path cannot locate, such as invalid YAML or a duplicate
+   * key.
+   */
   errorAt(at: Position, path: DocPath, complaint: Complaint): void {
-    this.#say('error', at, path, complaint)
+    this.#report('error', at, path, complaint)
   }
 
   /** Adds a warning about a line of another file. */
   warningAt(at: Position, complaint: Complaint): void {
-    this.#say('warning', at, [], complaint)
+    this.#report('warning', at, [], complaint)
   }
 
-  /** The errors in the order of the file. */
+  /** The errors, sorted by position. */
   get errors(): HubMessage[] {
     return this.#of('error')
   }
@@ -78,7 +81,7 @@ export class Findings {
     return this.#of('warning')
   }
 
-  #say(severity: HubMessage['severity'], at: Position, path: DocPath, { code, text, hint }: Complaint): void {
+  #report(severity: HubMessage['severity'], at: Position, path: DocPath, { code, text, hint }: Complaint): void {
     this.add({ severity, code, at, path: dottedPath(path), text, hint })
   }
 
@@ -90,18 +93,18 @@ export class Findings {
 }
 
 /**
- * How a message names a variable that is not set. Only a name in capitals is shown: anything else may be a secret that
- * stands in the place of a name.
+ * Describes an unset environment variable for a message. Only upper-case names are shown, because anything else may be
+ * a secret that was entered instead of a name.
  */
 export function unsetVariable(name: string): string {
-  return isVariableName(name) ? `the environment variable ${name}` : 'the environment variable of this reference'
+  return isVariableName(name) ? `the environment variable ${name}` : 'the referenced environment variable'
 }
 
 export function isVariableName(name: string): boolean {
   return /^[A-Z_][A-Z0-9_]*$/.test(name)
 }
 
-/** `projects.trading.connections.x.password`, `env_files[0]`. */
+/** Formats a path, such as `projects.trading.connections.x.password` or `env_files[0]`. */
 export function dottedPath(path: DocPath): string {
   return path.reduce<string>(
     (text, part) => (typeof part === 'number' ? `${text}[${part}]` : text === '' ? part : `${text}.${part}`),
@@ -110,8 +113,8 @@ export function dottedPath(path: DocPath): string {
 }
 
 /**
- * `plenum.yaml:14:17: projects.x.connections.y.password: …`, and the hint below it. File names are shown relative to
- * `relativeTo` (a folder) when that is given.
+ * Formats a message as `plenum.yaml:14:17: projects.x.connections.y.password: …`, with the hint on the next line. File
+ * names are relative to the folder `relativeTo`, if specified.
  */
 export function formatHubMessage(message: HubMessage, relativeTo?: string): string {
   const { at, path, text, hint } = message
@@ -126,7 +129,7 @@ export function formatPosition(at: Position, relativeTo?: string): string {
   return `${file === '' ? at.file : file}:${at.line}:${at.column}`
 }
 
-/** Says where a reference takes its value from. */
+/** Describes the source of a reference's value. */
 export function describeReference(
   reference: Exclude<Reference, { kind: 'literal' }>,
   hub: Pick<Hub, 'folder'>,

@@ -18,10 +18,10 @@ export class NodeIndex {
   }
 
   /**
-   * Returns the node itself, or the one that an alias stands for; undefined for an alias without an anchor. Call it in
-   * the order of the file, because an alias stands for the last anchor of its name above it.
+   * Resolves an alias to its target (undefined if it has no anchor) and returns any other node unchanged. Call this in
+   * document order, because an alias refers to the most recent anchor of that name.
    */
-  meet(node: Node): Node | undefined {
+  visit(node: Node): Node | undefined {
     if (isAlias(node)) {
       const target = this.#anchors.get(node.source)
       if (target !== undefined) this.#targets.set(node, target)
@@ -40,7 +40,7 @@ export class NodeIndex {
     return slot
   }
 
-  /** Where the node begins; for a missing one, where the nearest thing around it begins. */
+  /** Returns the start offset of a node, or of its nearest ancestor if the node is missing. */
   offsetOf({ path, on }: Spot): number {
     for (let length = path.length; length > 0; length -= 1) {
       const slot = this.find(length === path.length ? path : path.slice(0, length))
@@ -52,7 +52,7 @@ export class NodeIndex {
     return 0
   }
 
-  /** The pairs of a mapping by their key. Of several equal keys the first counts. */
+  /** Returns a mapping's pairs by key. For duplicate keys, the first wins. */
   slotsOf(map: YAMLMap): ReadonlyMap<string, Slot> {
     const known = this.#slots.get(map)
     if (known !== undefined) return known
@@ -79,7 +79,7 @@ export function hasAnchor(node: Node): node is Node & { readonly anchor: string 
   return (isScalar(node) || isMap(node) || isSeq(node)) && node.anchor !== undefined
 }
 
-/** A key as it is written: `007` stays `007`. Undefined for one that is no plain name. */
+/** Returns a key exactly as written, so `007` stays `007`. Returns undefined for an empty or non-scalar key. */
 export function keyText(key: Node): string | undefined {
   if (!isScalar(key)) return undefined
   const { value, source }: Scalar = key

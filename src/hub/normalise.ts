@@ -1,9 +1,9 @@
 /**
- * Turns plenum.yaml as it is written (`WrittenHub`) into a `Hub`: paths become absolute, and every field becomes a
- * reference under its dotted name.
+ * Converts the user-written form of plenum.yaml (`WrittenHub`) into a `Hub`. Paths become absolute, and each field
+ * becomes a reference keyed by its dotted name.
  *
- * The draft also remembers where each field is written, so that the rules can point at it. Values that cannot be what
- * they seem to be (a malformed reference in `extra`) are reported here and left out of the draft.
+ * The resulting draft also records the location of each field, for validation messages. Invalid values, such as a
+ * malformed reference in `extra`, are reported here and omitted from the draft.
  */
 import { dirname, resolve } from 'node:path'
 import { normalizeConnType } from '../airflow/index.ts'
@@ -42,8 +42,8 @@ export interface DraftField {
   readonly reference: Reference
   readonly path: DocPath
   /**
-   * A literal as it is written: a variable's is not JSON text yet. The rules look for secrets in it. Undefined for a
-   * reference, and for `{ literal: … }`, whose author has decided that it is no secret.
+   * The literal as written (for a variable, before JSON encoding), which the rules scan for secrets. Undefined for a
+   * reference, and for `{ literal: … }`, which declares that the value is not secret.
    */
   readonly literal: Json | undefined
 }
@@ -115,7 +115,10 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
   return { hub: { ...hub, entries: entries.map(({ entry }) => entry) }, entries }
 }
 
-/** A `vault` reference may name a declared object by its path in any layout, so that it need not change when the hub moves. */
+/**
+ * Redirects `vault` references to the current path of the original entry. A reference may use the entry's path in any
+ * team layout, so it keeps working when the layout changes.
+ */
 function pointingAtOriginals(hub: Layout, entries: readonly DraftEntry[]): DraftEntry[] {
   const originals = new Map(
     entries.flatMap(({ entry: { kind, id, project, path, copies = [] } }) => {
@@ -197,7 +200,7 @@ class EntryReader {
       this.#field(joinFieldPath([field]), value, 'text', [...path, field], fields)
     }
     if (!external && fields.length === 0)
-      this.#wrong(path, { code: 'hub-type', text: 'a secret has at least one field' })
+      this.#wrong(path, { code: 'hub-type', text: 'a secret must have at least one field' })
     const declared = {
       kind: 'secret',
       id: `${project}/${name}`,
@@ -214,9 +217,11 @@ class EntryReader {
     path: DocPath,
     rule: Json | undefined,
   ): void {
-    const usual = (fields.length === 1 ? fields[0]?.name : undefined) ?? 'password'
+    const defaultField = (fields.length === 1 ? fields[0]?.name : undefined) ?? 'password'
     const rotate =
-      rule === undefined ? undefined : readRotationRule(rule, usual, [...path, 'rotate'], this.#document.findings)
+      rule === undefined
+        ? undefined
+        : readRotationRule(rule, defaultField, [...path, 'rotate'], this.#document.findings)
     const known = new Map(external ? [] : fields.map(({ name, reference }) => [name, reference] as const))
     const override = this.#document.overrideAt?.(path)
     const entry: DeclaredEntry = {
@@ -230,7 +235,7 @@ class EntryReader {
     this.#entries.push({ entry, path, fields })
   }
 
-  /** Adds a field that holds one value. An empty literal counts as none, because empty fields are not stored. */
+  /** Adds a single-valued field. An empty literal is skipped, because empty fields are not stored. */
   #field(name: string, raw: Json | undefined, place: ValuePlace, path: DocPath, into: DraftField[]): void {
     if (raw === undefined || raw === '') return
     const reading = readValue(raw, place, this.#folder)
@@ -239,10 +244,7 @@ class EntryReader {
     else if (reading.kind === 'wrong') this.#wrong([...path, ...reading.below], reading.complaint)
   }
 
-  /**
-   * Adds the fields of `extra`. A mapping in it becomes several fields with dotted names. `extra` itself is never a
-   * reference.
-   */
+  /** Adds the fields of `extra`, flattening nested mappings into dotted names. `extra` itself is never a reference. */
   #json(keys: readonly string[], mapping: Mapping, path: DocPath, into: DraftField[]): void {
     for (const [key, raw] of Object.entries(mapping)) {
       const below = [...path, key]
@@ -255,7 +257,7 @@ class EntryReader {
           this.#literal([...keys, key], reading.value, below, into, reading.isSaid)
           break
         case 'mapping':
-          this.#doubt(reading.value, below)
+          this.#warnIfLikeReference(reading.value, below)
           if (Object.keys(reading.value).length === 0) this.#literal([...keys, key], {}, below, into)
           else this.#json([...keys, key], reading.value, below, into)
           break
@@ -265,11 +267,11 @@ class EntryReader {
     }
   }
 
-  #literal(keys: readonly string[], value: Json, path: DocPath, into: DraftField[], isSaid?: true): void {
+  #literal(keys: readonly string[], value: Json, path: DocPath, into: DraftField[], isExplicit?: true): void {
     if (isMapping(value) && Object.keys(value).length > 0) {
-      for (const [key, inner] of Object.entries(value)) this.#literal([...keys, key], inner, path, into, isSaid)
+      for (const [key, inner] of Object.entries(value)) this.#literal([...keys, key], inner, path, into, isExplicit)
     } else {
-      into.push(judged(literalField(joinFieldPath(keys), value, path), isSaid))
+      into.push(judged(literalField(joinFieldPath(keys), value, path), isExplicit))
     }
   }
 
@@ -280,27 +282,27 @@ class EntryReader {
     if (reading.value === null) {
       return this.#wrong(path, {
         code: 'hub-type',
-        text: 'a variable needs a value',
-        hint: 'write "" for an empty text',
+        text: 'a variable must have a value',
+        hint: 'use "" for an empty string',
       })
     }
-    if (reading.kind === 'mapping') this.#doubt(reading.value, path)
+    if (reading.kind === 'mapping') this.#warnIfLikeReference(reading.value, path)
     const below = reading.kind === 'mapping' ? findReference(reading.value) : undefined
     if (below === undefined)
       return judged(variableField(reading.value, path), reading.kind === 'literal' ? reading.isSaid : undefined)
-    const text = 'a reference cannot be inside the value of a variable, which is one text'
-    const hint = 'make the whole value a reference, or write { literal: { … } } around it when it is none'
+    const text = 'a variable is stored as a single string, so its value cannot contain a nested reference'
+    const hint = 'make the whole value a reference, or wrap it in { literal: { … } } if no reference is intended'
     return this.#wrong([...path, ...below], { code: 'hub-reference', text, hint })
   }
 
-  #doubt(mapping: Mapping, path: DocPath): void {
+  #warnIfLikeReference(mapping: Mapping, path: DocPath): void {
     if (isFileInShort(mapping)) this.#document.findings.warning({ path, on: 'value' }, FILE_IN_SHORT)
     const keyword = misspelledKeyword(mapping)
     if (keyword === undefined) return
-    const hint = `did you mean ${keyword}? If not, write { literal: … } around it`
+    const hint = `did you mean ${keyword}? If not, wrap the mapping in { literal: … }`
     this.#document.findings.warning(
       { path, on: 'value' },
-      { code: 'hub-reference', text: 'this mapping is stored as the value itself', hint },
+      { code: 'hub-reference', text: 'this mapping is not a reference and will be stored as a literal value', hint },
     )
   }
 
@@ -310,7 +312,7 @@ class EntryReader {
   }
 }
 
-/** Takes the rule for its rotation off a variable. */
+/** Splits a variable's declaration into its value and its rotation rule. */
 function withoutRule(raw: Json): { readonly value: Json; readonly rule?: Json | undefined } {
   if (!isMapping(raw) || !isRotationRule(raw['rotate'])) return { value: raw }
   const { rotate: rule, ...value } = raw
@@ -318,11 +320,13 @@ function withoutRule(raw: Json): { readonly value: Json; readonly rule?: Json | 
   return source['external'] === true || findReference(source) !== undefined ? { value, rule } : { value: raw }
 }
 
-/** A mapping with several keys is a value in these places. This one looks as if it was meant as a reference. */
+/**
+ * The warning for a mapping that looks like a file reference but is treated as a literal because it has several keys.
+ */
 const FILE_IN_SHORT: Complaint = {
   code: 'hub-reference',
-  text: 'this mapping is the value itself, and no file is read',
-  hint: 'for the file write { file: { path: …, encoding: … } }, else { literal: … } around it',
+  text: 'this mapping is not a file reference and will be stored as a literal value',
+  hint: 'to read the file, use { file: { path: …, encoding: … } }; otherwise wrap the mapping in { literal: … }',
 }
 
 function referenceField(name: string, reference: Reference, path: DocPath): DraftField {
@@ -333,12 +337,15 @@ function literalField(name: string, value: Json, path: DocPath): DraftField {
   return { name, reference: { kind: 'literal', value }, path, literal: value }
 }
 
-/** Keeps the rules from looking for secrets in `{ literal: … }`, whose author has decided that it has none. */
-function judged(field: DraftField, isSaid: true | undefined): DraftField {
-  return isSaid === true ? { ...field, literal: undefined } : field
+/** Excludes a field from the secret scan if it is wrapped in `{ literal: … }`, which declares that it is not secret. */
+function judged(field: DraftField, isExplicit: true | undefined): DraftField {
+  return isExplicit === true ? { ...field, literal: undefined } : field
 }
 
-/** A variable is one text: anything else is written as JSON, which `deserialize_json` reads back. */
+/**
+ * Builds a variable's `value` field. Non-string values are stored as JSON, which Airflow parses with
+ * `deserialize_json`.
+ */
 function variableField(literal: Json, path: DocPath): DraftField {
   const value = typeof literal === 'string' ? literal : JSON.stringify(literal)
   return { name: 'value', reference: { kind: 'literal', value }, path, literal }
@@ -373,7 +380,9 @@ function withoutSlash(address: string): string {
   return address.replace(/\/+$/, '')
 }
 
-/** `rules/environments.ts` refuses a target with both token and approle, or with an empty `auth`. */
+/**
+ * Converts the `auth` settings. `rules/environments.ts` rejects an empty `auth`, or one with both token and approle.
+ */
 function authOf(written: WrittenAuth | undefined, folder: string): VaultAuth {
   if (written?.token !== undefined) return { kind: 'token', token: credential(written.token, folder) }
   if (written?.approle === undefined) return { kind: 'ambient' }

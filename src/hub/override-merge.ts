@@ -1,9 +1,9 @@
 /**
- * Lays the override of one entry over its declaration. Pure.
+ * Merges an entry's override into its declaration. Pure.
  *
- * A connection, its `extra` and a secret are merged key by key, and `null` takes a key away. Nothing deeper is merged,
- * so two references never mix. A variable is replaced whole, and so is an entry that changes its form (`external`, `uri`,
- * fields). Who shares an entry stays unless the override says otherwise.
+ * Connections, their `extra` and service secrets are merged key by key, and `null` removes a key. Deeper levels are not
+ * merged, so two references are never mixed. A variable is replaced entirely, as is an entry that switches between
+ * `external`, `uri` and fields. Sharing settings are kept unless the override changes them.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
@@ -23,7 +23,7 @@ export function mergeEntry(section: string, base: Json | undefined, over: Json, 
   const sharing = Object.fromEntries(sharesAnew ? [] : Object.entries(base).filter(isSharing))
   if (section === 'variables') {
     if (Object.keys(sharing).length === 0) return { value: over }
-    // Over `{ value: a, shared: true }`, `{ value: b }` means b, and not a mapping to store.
+    // When overriding `{ value: a, shared: true }`, `{ value: b }` means the value b, not a mapping to store.
     const isWrapped = isMapping(over) && Object.keys(over).join() === 'value'
     return { value: { ...(isWrapped ? over : { value: over }), ...sharing } }
   }
@@ -54,14 +54,14 @@ export function mergeEntry(section: string, base: Json | undefined, over: Json, 
   return { value: merge({ ...fields, ...sharing }, over, []), parts }
 }
 
-/** Whether the overrides of the hub's environment decide this field, or that the entry lacks it. */
+/** Checks whether the current environment's override sets or removes this field. */
 export function isOverridden({ kind, override }: Pick<DeclaredEntry, 'kind' | 'override'>, field: string): boolean {
   if (override === undefined) return false
   const isInUri = kind === 'connection' && field !== 'description' && override.parts?.has('uri') === true
   return isInUri || covers(override, splitFieldPath(field))
 }
 
-/** `keys` lead from the entry to a value. */
+/** Checks whether an override covers the value at `keys`, a path relative to the entry. */
 export function covers({ parts }: Pick<Override, 'parts'>, keys: readonly string[]): boolean {
   return parts === undefined || [1, 2].some((depth) => parts.has(joinFieldPath(keys.slice(0, depth))))
 }

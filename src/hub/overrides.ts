@@ -1,6 +1,6 @@
 /**
- * Lays the `overrides` and `env_files` of one environment over the hub. Everything after this step sees one document, so
- * the same rules hold for an override as for a declaration, and their messages name the line of the override.
+ * Applies one environment's `overrides` and `env_files` to the hub. Later steps see a single merged document, so
+ * overrides are validated like declarations, and their messages point at the override's line.
  */
 import { dirname, resolve } from 'node:path'
 import type { Json } from '../base/sensitive/index.ts'
@@ -22,7 +22,10 @@ interface OverrideSources {
   readonly environment: string
 }
 
-/** `written` is what stands behind `overrides` in plenum.yaml: the overrides, or the path of their file. */
+/**
+ * Returns the location of an environment's overrides. `written` is the value of `overrides` in plenum.yaml: either the
+ * overrides or a file path.
+ */
 export function overridesPlace(file: string, environment: string, written: unknown): WrittenPlace {
   return typeof written === 'string'
     ? { file: resolve(dirname(file), written), keys: [] }
@@ -60,9 +63,9 @@ export function withOverrides(base: HubDocument, sources: OverrideSources): HubD
   }
 }
 
-/** The overrides of one environment. Paths that come from outside are those of the hub: `projects.trading.…`. */
+/** One environment's overrides. Paths passed to its methods are relative to the hub: `projects.trading.…`. */
 class Layer {
-  /** The document in which they stand. */
+  /** The document that contains the overrides. */
   readonly document: HubDocument
   readonly leftOut = new Set<string>()
   readonly #base: HubDocument
@@ -85,11 +88,11 @@ class Layer {
     for (const [name, sections] of this.#pairs(
       this.#written,
       [],
-      'projects by name, or the path of a file with them',
+      'a mapping of project names to overrides, or a file path',
     )) {
       const project = valueAt(projects, [name])
       if (project === undefined)
-        this.#say('error', [name], 'the hub has no such project', `it has ${Object.keys(projects).join(', ')}`)
+        this.#report('error', [name], 'unknown project', `valid projects: ${Object.keys(projects).join(', ')}`)
       if (isMapping(project) && this.#base.unread?.has(name) !== true)
         merged[name] = this.#project(name, project, sections, hasTeams)
     }
@@ -111,16 +114,21 @@ class Layer {
 
   #project(name: string, project: Mapping, sections: Json, hasTeams: boolean): Mapping {
     const merged = { ...project }
-    for (const [section, entries] of this.#pairs(sections, [name], 'connections, variables or secrets')) {
+    for (const [section, entries] of this.#pairs(
+      sections,
+      [name],
+      'a mapping with connections, variables or secrets',
+    )) {
       const declared = valueAt(project, [section]) ?? {}
       if (!Object.values(SECTIONS).includes(section))
-        this.#say(
+        this.#report(
           'error',
           [name, section],
           'only connections, variables and secrets can be overridden',
           didYouMean(section, Object.values(SECTIONS)),
         )
-      // A misspelled section has its own error, and its entries would all seem to be new and incomplete.
+      // Skip a section that the project misspells. That has its own error, and every override would look like a new,
+      // incomplete entry.
       else if (isMapping(declared) && !isMisspelt(section, 'project', project))
         merged[section] = this.#section([name, section], declared, entries, hasTeams)
     }
@@ -130,7 +138,7 @@ class Layer {
   #section(keys: readonly [string, string], declared: Mapping, entries: Json, hasTeams: boolean): Mapping {
     const [project, section] = keys
     const merged = new Map(Object.entries(declared))
-    for (const [id, over] of this.#pairs(entries, keys, 'entries by their id')) {
+    for (const [id, over] of this.#pairs(entries, keys, 'a mapping of entry ids to overrides')) {
       const path = [...keys, id]
       const isOnlyHere = !merged.has(id)
       const { value, parts } = mergeEntry(section, merged.get(id), over, hasTeams)
@@ -142,7 +150,11 @@ class Layer {
         ? [[]]
         : [...(parts ?? [])].flatMap(([part, hides]) => (hides ? [] : [splitFieldPath(part)]))
       for (const below of added.filter((one) => valueAt(over, one) === null))
-        this.#say('warning', [...path, ...below], 'null takes nothing away, because the project does not declare this')
+        this.#report(
+          'warning',
+          [...path, ...below],
+          'null has no effect here, because the project does not declare this key',
+        )
       const at = this.document.locate({ path: [...this.#above, ...path], on: 'key' })
       this.#entries.set(JSON.stringify(path), { environment: this.#environment, at, parts, isOnlyHere })
     }
@@ -151,8 +163,8 @@ class Layer {
 
   #pairs(value: Json | undefined, path: DocPath, expected: string): [string, Json][] {
     if (isMapping(value)) return Object.entries(value)
-    // A file with nothing but comments is one to be filled in.
-    if (path.length > 0 || (value ?? null) !== null) this.#say('error', path, `expected ${expected}`)
+    // An empty or comment-only overrides file is allowed, so that it can be filled in later.
+    if (path.length > 0 || (value ?? null) !== null) this.#report('error', path, `expected ${expected}`)
     return []
   }
 
@@ -166,7 +178,7 @@ class Layer {
     return undefined
   }
 
-  #say(severity: 'error' | 'warning', path: DocPath, text: string, hint?: string): void {
+  #report(severity: 'error' | 'warning', path: DocPath, text: string, hint?: string): void {
     this.document.findings[severity](
       { path: [...this.#above, ...path], on: 'key' },
       { code: 'hub-override', text, hint },
@@ -176,6 +188,6 @@ class Layer {
 
 const UNREADABLE = {
   code: 'hub-override',
-  text: 'the file of the overrides cannot be read',
-  hint: 'is it there, and may you read it? relative paths begin at the folder of plenum.yaml',
+  text: 'cannot read the overrides file',
+  hint: 'check that the file exists and is readable (relative paths start at the folder of plenum.yaml)',
 } as const

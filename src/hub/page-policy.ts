@@ -1,8 +1,9 @@
 /**
- * The policy of the role that the page inside Airflow lists entries with. Pure.
+ * The policy of the role that the web UI inside Airflow uses to list entries. Pure.
  *
- * Invariant: it reads no value. That excludes the catalogs, which contain the literals of plenum.yaml. Each index is named
- * in full, because `catalog/+/index` would also match the applied catalog of a project named `index`.
+ * Invariant: the policy cannot read any value. This rules out the catalogs, which contain the literals from
+ * plenum.yaml. Each index is listed by its full path, because `catalog/+/index` would also match the applied catalog of
+ * a project named `index`.
  */
 import { entryRules, mayRead } from './access-policies.ts'
 import { catalogFolder } from './catalog-format.ts'

@@ -1,11 +1,11 @@
 /**
- * The policies for people. Each role has one for the whole hub, and one for each project: `plenum-<hub>-edit`,
+ * The policies for users. Each role has a hub-wide policy and one policy per project, such as `plenum-<hub>-edit` and
  * `plenum-<hub>-edit-<project>`. Pure.
  *
- *   review    sees names, fields, versions and policies, and no value
- *   read      also reads values
- *   replace   also writes and deletes, and reads no value
- *   edit      reads, writes and deletes
+ *   review    sees names, fields, versions and policies, but no values
+ *   read      like review, and reads values
+ *   replace   like review, and writes and deletes values without reading them
+ *   edit      reads, writes and deletes values
  */
 import { entryRules, foldersOf, mayRead, namePrefix, type OnEntries, POLICIES, ROLES } from './access-policies.ts'
 import { catalogFolder, catalogPath } from './catalog-format.ts'
@@ -15,15 +15,15 @@ import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, SHARED, va
 import { PERSON_ROLES, type PersonRole } from './people-roles.ts'
 import type { PolicyRule } from './policy-text.ts'
 
-/** What roles depend on. The web UI has this much from the catalogs. */
+/** The parts of a hub that user roles depend on. The web UI can build them from the catalogs. */
 export interface PeopleHub extends Pick<Hub, 'name' | 'teams'> {
   readonly projects: readonly Pick<Hub['projects'][number], 'name' | 'vaultName'>[]
   readonly entries: readonly Pick<DeclaredEntry, 'project' | 'kind' | 'id' | 'path' | 'copies' | 'sharedWith'>[]
 }
 
-/** Without a project, the role is for the whole hub. */
+/** A user role on one project, or on the whole hub if `project` is omitted. */
 export interface Grant {
-  /** The role. Exports and `--json` have this name for it. */
+  /** The role. The property is called `right` in the public API and in `--json` output. */
   readonly right: PersonRole
   readonly project?: string | undefined
 }
@@ -38,7 +38,7 @@ export function grantPolicy(hub: PeopleHub, { right, project }: Grant): string {
   return `${namePrefix(hub)}${right}${project === undefined ? '' : `-${vaultNameOf(hub, project)}`}`
 }
 
-/** Also true for a project that the hub no longer has. */
+/** Checks whether `name` is the policy of a user role in this hub, including for a project that was removed. */
 export function isGrantPolicy(hub: PeopleHub, name: string): boolean {
   return PERSON_ROLES.some((role) => isPolicyOfRole(hub, role, name))
 }
@@ -47,17 +47,23 @@ export function isPolicyOfRole(hub: PeopleHub, role: PersonRole, name: string): 
   return `${name}-`.startsWith(`${namePrefix(hub)}${role}-`)
 }
 
-/** The beginning of the name of the policy with which one person sets the own password. */
+/** Returns the name prefix of the per-user policies that let users set their own password. */
 export function personPolicyPrefix(hub: Pick<Hub, 'name'>): string {
   return `${namePrefix(hub)}person-`
 }
 
-/** The hub has a userpass method of its own, so that its operator can touch nobody else's users. Below `auth/`. */
+/**
+ * Returns the mount path, under `auth/`, of the hub's userpass method. Each hub has its own, so that its operator
+ * cannot modify other hubs' users.
+ */
 export function peopleMount({ name }: Pick<Hub, 'name'>): string {
   return `plenum-${name}`
 }
 
-/** In a common folder a project owns the ids that begin with `project_<name>_`, unless another project could mean them. */
+/**
+ * Returns the prefix of the ids that a project's users may create. In a common folder this is `project_<name>_`, or
+ * null if that prefix could also match another project's ids. With `teams: apart` it is empty.
+ */
 export function newIdsOf(hub: PeopleHub, project: string): string | null {
   if (hub.teams === 'apart') return ''
   const prefixOf = (name: string): string => `project_${name.replaceAll(/[.-]/g, '_')}_`
@@ -69,16 +75,21 @@ export function newIdsOf(hub: PeopleHub, project: string): string | null {
   return others.some((id) => id.startsWith(prefix)) ? null : prefix
 }
 
-/** Returns a function that finds the project of an id in a common folder by how it begins. */
+/** Returns a function that finds the project of an id in a common folder from the id's prefix. */
 export function projectByPrefix(hub: Hub): (id: string) => string | undefined {
   const prefixes = hub.projects.map(({ name }) => ({ name, prefix: newIdsOf(hub, name) }))
   return (id) => prefixes.find(({ prefix }) => prefix && id.startsWith(prefix))?.name
 }
 
-/** With more, a policy would near Vault's limit of 1 MB. Such a project needs folders of its own. */
+/**
+ * The maximum number of individually listed paths. More would bring a policy close to Vault's 1 MB limit, so a larger
+ * project needs its own folders.
+ */
 const MAX_SINGLE_PATHS = 500
 
-/** The paths that a project's policies have to name one by one. Undefined when they are too many, and are left out. */
+/**
+ * Returns the paths that a project's policies must list individually, or undefined if there are too many to include.
+ */
 export function singlePathsOf(hub: PeopleHub, project: string): string[] | undefined {
   const prefix = newIdsOf(hub, project)
   const paths = hub.entries
@@ -140,15 +151,16 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
 
 const SHARED_ENTRIES = 'shared with other projects'
 
-/** The shared entries that policies have to name one by one. Undefined when they are too many, and are left out. */
+/** Returns the shared entries that policies must list individually, or undefined if there are too many to include. */
 export function sharedEntriesOf({ teams, entries }: PeopleHub): PeopleHub['entries'] | undefined {
   const shared = teams === 'apart' ? [] : entries.filter(({ sharedWith }) => sharedWith !== undefined)
   return shared.length > MAX_SINGLE_PATHS ? undefined : shared
 }
 
 /**
- * Whoever reads a project's values also reads what is shared with it, as its DAGs do. Vault applies only the most specific
- * pattern among a token's policies, so the roles that write these paths repeat the same patterns.
+ * Returns the rules for shared entries. Users who can read a project's values can also read the entries shared with it,
+ * like its DAGs. Vault applies only the most specific pattern across a token's policies, so the roles that write these
+ * paths must repeat the same patterns.
  */
 function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
   const onOwn = ON_ENTRIES[right]
@@ -173,7 +185,10 @@ function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
     .flatMap((entry) => rules((start) => ({ exact: `${start}/${entry.path}` }), entry.project))
 }
 
-/** A policy as the releases before the role `read` wrote it. A pipeline keeps working with that until it is replaced. */
+/**
+ * Returns a policy as it was written by releases before the `read` role existed. Pipelines keep working with that older
+ * policy until it is replaced.
+ */
 export function withoutReadRole(hub: Hub, text: string): string {
   const isNew = (block: string): boolean =>
     block.startsWith(`# ${SHARED_ENTRIES}\n`) ||
@@ -187,7 +202,10 @@ export function catalogRules(hub: Hub, project: string, capabilities: PolicyRule
   return [{ exact: first }, { below: first }].map((path) => ({ path, capabilities, why: 'what the project declares' }))
 }
 
-/** Rights to see who may read what. A role_id alone admits nobody, and no rule here makes a secret-id. */
+/**
+ * Returns the rules for viewing who has access. They are safe because a role_id alone cannot log in, and none of them
+ * can issue a secret ID.
+ */
 function accessRules(hub: Hub): PolicyRule[] {
   const users = `auth/${peopleMount(hub)}/users`
   const why = 'see who has access'
@@ -209,7 +227,7 @@ function groupRules(hub: Hub): PolicyRule[] {
   ]
 }
 
-/** What the operator needs beyond plan and apply: for the web page, and to give people access. */
+/** Returns the operator's additional rules for using the web UI and managing users' access. */
 export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
   const patch = (['data', 'metadata'] as const).map((api) => ({
     api,
@@ -242,7 +260,7 @@ export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
   ]
 }
 
-/** What CI needs to keep catalogs and the policies for people in step with plenum.yaml. */
+/** Returns the rules that CI needs to keep the catalogs and user policies in sync with plenum.yaml. */
 export function ciRulesForPeople(hub: Hub): PolicyRule[] {
   const capabilities = ['create', 'read', 'update'] as const
   const { mount } = hub.vault

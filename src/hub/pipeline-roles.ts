@@ -1,8 +1,9 @@
 /**
- * The two JWT roles of a pipeline. Pure.
+ * Defines the two JWT roles of a pipeline. Pure.
  *
- * Whoever can push a branch decides what its job does. So `plan` reads metadata, and neither reads nor writes a value.
- * `apply` has the policy of CI, or of the team's CI, and admits only a push or a start by hand on the one branch.
+ * Anyone who can push a branch controls what its job runs, so the `plan` role can only read metadata and has no access
+ * to values. The `apply` role has the hub's or the team's CI policy, and accepts only pushes and manual runs on the
+ * configured branch.
  */
 import { entryRules, foldersOf, namePrefix } from './access-policies.ts'
 import type { VaultRole } from './role.ts'
@@ -18,17 +19,23 @@ export function pipelinesOf(target: VaultTarget | undefined): readonly DeclaredP
   return target?.kind === 'remote' ? (target.pipelines ?? []) : []
 }
 
-/** It names the file, the environment in CI that holds the values, and the audience of the tokens. */
+/**
+ * Returns a pipeline's name. It is used for the pipeline file, the CI environment that stores the values, and the token
+ * audience.
+ */
 export function pipelineName(hub: Hub, { environment, project }: PipelineScope): string {
   return `${namePrefix(hub)}${environment}${project === undefined ? '' : `.${vaultNameOf(hub, project)}`}`
 }
 
-/** From the root of the repository. */
+/** Returns the path of a pipeline's file, relative to the repository root. */
 export function pipelineFile(system: Pipeline['system'], name: string): string {
   return `${system === 'github' ? '.github/workflows' : '.gitlab'}/${name}.yml`
 }
 
-/** The default policy would allow it to write to a cubbyhole. A batch token leaves nothing in Vault's store. */
+/**
+ * Token settings that stop a plan job from storing anything in Vault: batch tokens are not persisted, and the default
+ * policy would allow writing to a cubbyhole.
+ */
 const PLAN_TOKEN = { token_type: 'batch', token_no_default_policy: true }
 
 export function pipelineRole(hub: Hub, pipeline: DeclaredPipeline, job: PipelineJob): VaultRole {
@@ -49,13 +56,16 @@ export function pipelineRole(hub: Hub, pipeline: DeclaredPipeline, job: Pipeline
   }
 }
 
-/** The claims that the role of a job requires, each with the values that it accepts. */
+/** Returns the claims that a job's role requires, with the accepted values of each. */
 export function boundClaims(hub: Hub, pipeline: DeclaredPipeline, job: PipelineJob): Map<string, string[]> {
   const bound = Object.entries({ ...pipeline.claims, ...claimsOf(pipeline, job, pipelineName(hub, pipeline)) })
   return new Map(bound.map(([claim, values]) => [claim, [values].flat()]))
 }
 
-/** The event counts too: a job that a stranger's pull request or comment starts can have the branch as its `ref`. */
+/**
+ * Returns the CI system's claims for a job. The event is bound too, because a job triggered by an outsider's pull
+ * request or comment can have the protected branch as its `ref`.
+ */
 function claimsOf(pipeline: Pipeline, job: PipelineJob, name: string): Record<string, string | string[]> {
   const { system, repository, branch } = pipeline
   if (system === 'github') {
@@ -79,12 +89,15 @@ const mountOf = ({ mount, system }: Pipeline): string => mount ?? system
 
 const HEADING = 'the plan of a pull request, which logs in at auth/'
 
-/** The policy names the auth method, so that the roles are found after plenum.yaml has lost the pipeline. */
+/**
+ * Returns the heading of a `plan` role's policy. It includes the auth mount, so that the roles can still be found after
+ * the pipeline is removed from plenum.yaml.
+ */
 export function branchHeading(pipeline: Pipeline): string {
   return HEADING + mountOf(pipeline)
 }
 
-/** Returns undefined for the text of any other policy. */
+/** Extracts the auth mount from the policy of a `plan` role. Returns undefined for any other policy. */
 export function mountOfBranchPolicy(text: string): string | undefined {
   return text.split('\n')[1]?.split(HEADING)[1]
 }

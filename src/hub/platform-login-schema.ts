@@ -1,8 +1,8 @@
-/** The part of the schema that describes how a reader logs in with the identity that its platform gives it. */
+/** Schema of the settings for clients that log in with their platform identity. */
 import { z } from 'zod'
 import type { WrittenPlatformLogin } from './written.ts'
 
-/** Where Kubernetes puts the token of a pod's service account. */
+/** The path at which Kubernetes mounts a pod's service account token. */
 export const KUBERNETES_TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token'
 
 const nonEmpty = z.string().min(1)
@@ -12,37 +12,37 @@ const texts = z.union([nonEmpty, names])
 const kubernetes = z.strictObject({
   mount: nonEmpty
     .default('kubernetes')
-    .meta({ description: 'Where the Kubernetes method is mounted, below auth/; kubernetes when left out.' }),
+    .meta({ description: 'The mount path of the Kubernetes auth method, under auth/. Default: kubernetes.' }),
   service_accounts: names.meta({
     description: 'The service accounts of the pods that may log in.',
     examples: [['airflow-worker', 'airflow-scheduler']],
   }),
-  namespaces: names.meta({ description: 'The namespaces of these service accounts.', examples: [['airflow']] }),
+  namespaces: names.meta({ description: 'The namespaces of the allowed service accounts.', examples: [['airflow']] }),
   audience: nonEmpty
     .optional()
-    .meta({ description: 'The audience that the token has to be for. Left out: any that the cluster accepts.' }),
+    .meta({ description: 'The audience that the token must have. Default: any audience that the cluster accepts.' }),
   token_file: nonEmpty.default(KUBERNETES_TOKEN).meta({
-    description: `The file in the pod that has its token; ${KUBERNETES_TOKEN} when left out.`,
+    description: `The path of the token file in the pod. Default: ${KUBERNETES_TOKEN}.`,
   }),
 })
 
 const jwt = z.strictObject({
   mount: nonEmpty
     .default('jwt')
-    .meta({ description: 'Where the JWT method is mounted, below auth/; jwt when left out.' }),
+    .meta({ description: 'The mount path of the JWT auth method, under auth/. Default: jwt.' }),
   audience: nonEmpty.meta({
-    description: 'The audience that the token has to be for.',
+    description: 'The audience that the token must have.',
     examples: ['https://vault.example.com'],
   }),
   subject: texts.optional().meta({
-    description: 'The subject of the token (claim sub), or a list of those that may log in.',
+    description: 'The subject (sub claim) that may log in, or a list of subjects.',
     examples: ['system:serviceaccount:airflow:airflow-worker'],
   }),
   claims: z
     .record(nonEmpty, texts)
     .optional()
     .meta({
-      description: 'Further claims that the token has to have, each with its value or a list of values.',
+      description: 'Additional claims that the token must have, each with its allowed value or a list of values.',
       examples: [{ environment: 'production' }],
     }),
   token_file: nonEmpty.meta({
@@ -53,12 +53,12 @@ const jwt = z.strictObject({
 
 const login = z.strictObject({
   kubernetes: kubernetes.optional().meta({ description: 'Log in as the service account of a pod.' }),
-  jwt: jwt.optional().meta({ description: 'Log in with a signed token (JWT) of any platform that makes them.' }),
+  jwt: jwt.optional().meta({ description: 'Log in with a signed token (JWT) issued by any platform.' }),
 })
 
 export const PLATFORM_LOGIN: z.ZodType<WrittenPlatformLogin> = login
 
-/** The keys of each mapping in it. */
+/** The valid keys of each mapping in the platform login settings. */
 export const PLATFORM_LOGIN_KEYS: Readonly<Record<'airflow_auth' | 'kubernetes' | 'jwt', readonly string[]>> = {
   airflow_auth: Object.keys(login.shape),
   kubernetes: Object.keys(kubernetes.shape),

@@ -1,16 +1,19 @@
 /**
- * Readers that log in with the identity that their platform gives them: what plenum.yaml says about it, and the
- * settings of the role in Vault, under Vault's own names.
+ * Handles clients that log in with their platform identity: converts their settings in plenum.yaml and builds the
+ * matching Vault role settings.
  *
- * The role admits only the named identities. Its tokens are like those of an AppRole role for the same reader. Settings
- * that could admit others are given explicitly, also when they are empty, so that a plan notices a role that was changed
- * by hand.
+ * A role accepts only the listed identities, and issues the same kind of tokens as an AppRole role for that client.
+ * Settings that could let other identities in are set explicitly, even when empty, so that a plan detects manual
+ * changes.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import type { PlatformLogin } from './hub.ts'
 import type { WrittenPlatformLogin } from './written.ts'
 
-/** `rules/airflow-auth.ts` refuses one that is empty or has both kinds. */
+/**
+ * Converts the login settings from plenum.yaml. `rules/airflow-auth.ts` rejects settings with neither or both of
+ * `kubernetes` and `jwt`.
+ */
 export function platformLogin({ kubernetes, jwt }: WrittenPlatformLogin): PlatformLogin | undefined {
   if (kubernetes !== undefined) {
     const { mount, service_accounts: serviceAccounts, namespaces, audience, token_file: tokenFile } = kubernetes
@@ -31,13 +34,13 @@ export function teamLogins(written: Readonly<Record<string, WrittenPlatformLogin
   )
 }
 
-/** Whether one identity may be admitted by both. */
+/** Checks whether a single identity could log in with both `a` and `b`. */
 export function admitSame(a: PlatformLogin, b: PlatformLogin): boolean {
   if (a.mount !== b.mount) return false
   if (a.kind === 'kubernetes' && b.kind === 'kubernetes')
     return overlap(a.serviceAccounts, b.serviceAccounts) && overlap(a.namespaces, b.namespaces)
   if (a.kind !== 'jwt' || b.kind !== 'jwt') return false
-  // The audience keeps nobody out, because a workload chooses the one of its token.
+  // Ignore the audience: it excludes no one, because a workload can choose its token's audience.
   return [...a.claims].every(([claim, values]) => overlap(values, b.claims.get(claim) ?? values))
 }
 
@@ -46,7 +49,10 @@ export interface ServiceAccount {
   readonly name: string
 }
 
-/** The Kubernetes accounts that it names, in which `*` may stand for any text. None for a JWT of another issuer. */
+/**
+ * Returns the Kubernetes service accounts that a login accepts, which may contain `*` wildcards. Empty for JWTs not
+ * issued by Kubernetes.
+ */
 export function serviceAccountsOf(login: PlatformLogin): ServiceAccount[] {
   if (login.kind === 'kubernetes')
     return login.namespaces.flatMap((namespace) => login.serviceAccounts.map((name) => ({ namespace, name })))
@@ -64,7 +70,7 @@ function overlap(some: readonly string[], others: readonly string[]): boolean {
   return some.some((one) => others.some((other) => covers(one, other) || covers(other, one)))
 }
 
-/** Vault takes a `*` at either end of a name for any text. */
+/** Matches a name like Vault does, where a leading or trailing `*` is a wildcard. */
 function covers(pattern: string, name: string): boolean {
   const text = pattern.replaceAll(/^\*|\*$/g, '')
   if (pattern.startsWith('*')) return pattern.endsWith('*') ? name.includes(text) : name.endsWith(text)
@@ -73,7 +79,10 @@ function covers(pattern: string, name: string): boolean {
 
 type Admission = PlatformLogin | Omit<Extract<PlatformLogin, { kind: 'jwt' }>, 'mount' | 'tokenFile'>
 
-/** Which tokens the role admits. The settings of the tokens that it gives are not here. */
+/**
+ * Returns the role settings that control which identities may log in. Excludes the settings of the tokens that the role
+ * issues.
+ */
 export function admissionSettings(login: Admission): Readonly<Record<string, Json>> {
   if (login.kind === 'kubernetes') {
     return {

@@ -1,16 +1,19 @@
 /**
- * Writes the text of a Vault policy (HCL1) from a list of rules.
+ * Generates the text of a Vault policy (HCL1) from a list of rules.
  *
- * Invariant: a path matches only itself. A character that Vault would take for a wildcard, a template or the end of the
- * text is refused. A rule for everything below a folder says so with `below`.
+ * Invariant: paths are always literal. Characters that Vault would interpret as a wildcard, a template or the end of a
+ * string are rejected. Use `below` to match everything under a folder.
  */
 export type PolicyCapability = 'create' | 'read' | 'update' | 'patch' | 'delete' | 'list' | 'sudo'
 
 export interface PolicyRule {
-  /** One path, every path below a folder, or every path that begins with a text. */
+  /** An exact path, all paths under a folder, or all paths with a given prefix. */
   readonly path: { readonly exact: string } | { readonly below: string } | { readonly startingWith: string }
   readonly capabilities: readonly PolicyCapability[]
-  /** Parameters that a request may have, and the value that each has to have; `any` for every value. Absent: all. */
+  /**
+   * The allowed request parameters and the required value of each (`any` allows every value). If absent, all parameters
+   * are allowed.
+   */
   readonly parameters?: Readonly<Record<string, boolean | string>> | undefined
   /** Parameters that a request must have. */
   readonly required?: readonly string[]
@@ -44,10 +47,10 @@ function patternOf(path: PolicyRule['path']): string {
 }
 
 /**
- * Refuses wildcards, templates and quotes. The checks of plenum.yaml let none of them through; this is the last
- * safeguard.
+ * Rejects a path that contains wildcards, templates or quotes. Validation of plenum.yaml already rules them out, so
+ * this is only a last safeguard.
  */
 function literal(path: string): string {
   if (/^[A-Za-z0-9_./-]+$/.test(path)) return path
-  throw new TypeError(`${JSON.stringify(path)} cannot stand for itself in a policy`)
+  throw new TypeError(`${JSON.stringify(path)} cannot be used as a literal path in a policy`)
 }

@@ -1,19 +1,20 @@
 /**
- * Decides whether work on one project can do without the files of the others. Parsing them takes most of the time in a
- * large hub, and their mistakes would stop a team that cannot mend them. Pure.
+ * Decides whether one project can be loaded without the other projects' files. In a large hub, parsing those files
+ * takes most of the time, and their errors would block a team that cannot fix them. Pure.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { valueAt } from './value.ts'
 
-/** The projects that are read in any case: this one, and those that hold Airflow's own options. */
+/** Returns the projects that must always be read: `project` and the projects that contain Airflow's own options. */
 export function projectsNeeded(hub: Json, project: string): ReadonlySet<string> {
   const secrets = Object.values(valueAt(hub, ['airflow', 'options']) ?? {})
   return new Set([project, ...secrets.map((secret) => String(secret).replace(/\/.*/, ''))])
 }
 
 /**
- * False when a project that was read may take a value from another entry, or when one of the unread texts may declare
- * an id of this project. A search for keys finds more than the ids, which only costs time.
+ * Checks whether the unread project files can be skipped. Returns false if a loaded project may copy a value from
+ * another entry, or if an unread file may declare one of this project's ids. The text search can give false positives,
+ * which only cost time.
  */
 export function standsAlone(read: Json, project: string, unread: readonly string[]): boolean {
   if (JSON.stringify(read).includes('"vault":')) return false

@@ -1,6 +1,6 @@
 /**
- * Puts projects that have a file of their own (`trading: { file: projects/trading.yaml }`) into the hub, as if they
- * stood in plenum.yaml. Everything after this step sees one document, whose messages still name the right file.
+ * Merges project files (`trading: { file: projects/trading.yaml }`) into the hub as if they were written in
+ * plenum.yaml. Later steps see a single document, but messages still point at the right file.
  */
 import { dirname, resolve } from 'node:path'
 import type { Json } from '../base/sensitive/index.ts'
@@ -20,13 +20,15 @@ export interface ProjectFileSources {
   readonly file: string
   readonly env: EnvSource
   readonly files: HubFiles
-  /** Texts that count in place of what lies on the disk, by absolute path. */
+  /** File contents to use instead of the files on disk, by absolute path. */
   readonly texts?: ReadonlyMap<string, ParsedText> | undefined
-  /** Where teams are apart: the project that is worked on. The files of others are left out if it can do without. */
+  /**
+   * With `teams: apart`, the only project being worked on. Other projects' files are skipped if it does not need them.
+   */
   readonly alone?: string | undefined
 }
 
-/** The document as it is when no project has a file of its own. */
+/** Returns the document with each project file's content inlined. */
 export function withProjectFiles(document: HubDocument, sources: ProjectFileSources): HubDocument {
   const { plain } = document
   const projects = isMapping(plain) ? plain['projects'] : undefined
@@ -48,13 +50,16 @@ export function withProjectFiles(document: HubDocument, sources: ProjectFileSour
       }
 }
 
-/** These keys stay in plenum.yaml, because they decide which folders of Vault the project gets and what it may read. */
+/**
+ * The project keys that must stay in plenum.yaml, because they control the project's Vault folders and what it may
+ * read.
+ */
 const HUB_DECIDES: readonly string[] = ['vault_name', 'allow']
 
-/** A project's own file. */
+/** A project file and its parsed content. */
 interface Part {
   readonly file: string
-  /** Undefined when the file cannot be used at all, or is not needed. */
+  /** Undefined if the file is unusable or was skipped. */
   readonly document: HubDocument | undefined
 }
 
@@ -62,7 +67,7 @@ function joined(document: HubDocument, plain: Json, parts: ReadonlyMap<string, P
   const partAt = (path: DocPath): Part | undefined =>
     path[0] === 'projects' && !HUB_DECIDES.includes(String(path[2])) ? parts.get(String(path[1])) : undefined
   const locate = (spot: Spot) => {
-    // The project's name stands in plenum.yaml.
+    // The project's name is written in plenum.yaml, not in the project file.
     const isName = spot.path.length === 2 && spot.on === 'key'
     return ((isName ? undefined : partAt(spot.path)?.document) ?? document).locate(spot)
   }
@@ -81,7 +86,7 @@ function joined(document: HubDocument, plain: Json, parts: ReadonlyMap<string, P
     locate,
     has(path) {
       const part = path.length > 2 ? partAt(path) : undefined
-      // Nobody knows what a file with errors was meant to have, so nothing counts as missing in it.
+      // The intended content of a file with errors is unknown, so do not report any of its keys as missing.
       if (part !== undefined && (part.document?.findings.errors.length ?? 1) > 0) return true
       return (part?.document ?? document).has(path)
     },
@@ -96,7 +101,7 @@ class ProjectFileReader {
   readonly #document: HubDocument
   readonly #sources: ProjectFileSources
   readonly #isCredential: (path: string) => boolean
-  /** Projects by the real path of their file. */
+  /** The project that owns each file, by the file's real path. */
   readonly #owners = new Map<string, string>()
 
   constructor(document: HubDocument, sources: ProjectFileSources) {
@@ -105,7 +110,7 @@ class ProjectFileReader {
     this.#isCredential = credentialFileTest(sources.env, sources.files)
   }
 
-  /** What the project declares: as it is written, or what its own file has. */
+  /** Returns a project's declarations, either inline from plenum.yaml or from its project file. */
   read(name: string, written: Json, isNeeded: boolean): Json {
     if (!isMapping(written) || !Object.hasOwn(written, 'file')) return written
     const { findings } = this.#document
@@ -126,7 +131,10 @@ class ProjectFileReader {
     return { ...content, ...Object.fromEntries(Object.entries(written).filter(([key]) => HUB_DECIDES.includes(key))) }
   }
 
-  /** A team can commit a link in place of its file. */
+  /**
+   * Assigns a file to a project, or returns an error if it is a credential or another project's file. Follows symbolic
+   * links, because a team can commit a link in place of its file.
+   */
   #claim(file: string, name: string): Complaint | undefined {
     const real = realPath(file, this.#sources.files)
     if (real !== file && this.#isCredential(file)) return IS_CREDENTIAL
@@ -155,11 +163,12 @@ class ProjectFileReader {
   }
 }
 
-/** Checks what only a file of its own can have wrong, and returns the rest. */
+/** Reports the errors that are specific to project files, and returns the valid content. */
 function contentOf(document: HubDocument, name: string): Mapping {
   const { findings } = document
   const above = ['projects', name]
-  // Text that is not YAML has its message already. A file without anything but comments is one to be filled in.
+  // Invalid YAML has already been reported. An empty or comment-only file is allowed, so that it can be filled in
+  // later.
   if (document.plain === undefined) return {}
   const plain = document.plain ?? {}
   if (!isMapping(plain)) {
@@ -170,12 +179,12 @@ function contentOf(document: HubDocument, name: string): Mapping {
     findings.error({ path: [...above, name], on: 'key' }, NAMED_AGAIN)
     return {}
   }
-  const strangers = Object.keys(plain).filter((key) => HUB_DECIDES.includes(key) || KNOWN_KEYS.hub.includes(key))
-  const [first] = strangers
+  const hubKeys = Object.keys(plain).filter((key) => HUB_DECIDES.includes(key) || KNOWN_KEYS.hub.includes(key))
+  const [first] = hubKeys
   if (first !== undefined) {
-    const isWhole = strangers.includes('projects')
+    const isWhole = hubKeys.includes('projects')
     findings.error({ path: [...above, first], on: 'key' }, isWhole ? WHOLE_HUB : ofHub(first))
-    return isWhole ? {} : withoutKeys(plain, strangers)
+    return isWhole ? {} : withoutKeys(plain, hubKeys)
   }
   if (!Object.hasOwn(plain, 'owner')) findings.warning({ path: above, on: 'value' }, NO_OWNER)
   return plain
@@ -193,58 +202,58 @@ const NO_PATH: Complaint = {
 
 const BESIDE_FILE: Complaint = {
   code: 'hub-project-file',
-  text: 'only vault_name and allow may stand beside file',
-  hint: "move this key with all below it into the project's file",
+  text: 'a project that specifies file can only have vault_name and allow in plenum.yaml',
+  hint: 'move this key and its content to the project file',
 }
 
 const UNREADABLE: Complaint = {
   code: 'hub-project-file',
-  text: "the project's file cannot be read",
-  hint: 'is it there, and may you read it? relative paths begin at the folder of plenum.yaml',
+  text: 'cannot read the project file',
+  hint: 'check that the file exists and is readable (relative paths start at the folder of plenum.yaml)',
 }
 
 const IS_CREDENTIAL: Complaint = {
   code: 'hub-reference-credential',
-  text: "the project's file is a link to credentials of Plenum, Vault or the CI runner",
-  hint: 'replace the link with a file',
+  text: 'the project file is a symbolic link to Plenum, Vault or CI runner credentials',
+  hint: 'replace the link with a regular file',
 }
 
 const IS_FOLDER: Complaint = {
   code: 'hub-project-file',
-  text: 'this is a folder',
-  hint: 'name the file in it, for example  trading: { file: projects/trading.yaml }',
+  text: 'expected a project file, found a folder',
+  hint: 'specify the path of a file, for example  trading: { file: projects/trading.yaml }',
 }
 
 const NO_MAPPING: Complaint = {
   code: 'hub-type',
-  text: 'expected owner, connections, variables and secrets',
+  text: 'expected a mapping with owner, connections, variables or secrets',
   hint: 'for example  variables: { trading_greeting: hello }',
 }
 
 const WHOLE_HUB: Complaint = {
   code: 'hub-project-file',
-  text: 'this is a whole plenum.yaml, and not the file of one project',
-  hint: "keep only what is below the project's name, without its indentation: owner, connections, variables, secrets",
+  text: 'expected a project file, found a complete plenum.yaml',
+  hint: "keep only the project's own keys (owner, connections, variables, secrets) and move them to the top level",
 }
 
 const NAMED_AGAIN: Complaint = {
   code: 'hub-project-file',
-  text: "the project's name belongs only in plenum.yaml",
-  hint: 'remove this line and the indentation below it, so that the file begins with owner, connections, variables or secrets',
+  text: "a project file must not repeat the project's name",
+  hint: 'remove this line and unindent the rest, so that owner, connections, variables and secrets are top-level keys',
 }
 
 const NO_OWNER: Complaint = {
   code: 'hub-no-owner',
-  text: 'this project has no owner, so nobody is known to review its file',
-  hint: 'for example  owner: trading@example.com',
+  text: 'this project has no owner to review changes to its file',
+  hint: 'add an owner, for example  owner: trading@example.com',
 }
 
 function takenBy(project: string): Complaint {
-  const text = `project ${JSON.stringify(project)} has this file already`
-  return { code: 'hub-project-file', text, hint: 'give each project a file of its own' }
+  const text = `this file is already used by project ${JSON.stringify(project)}`
+  return { code: 'hub-project-file', text, hint: 'give each project its own file' }
 }
 
 function ofHub(key: string): Complaint {
-  const text = `${key} is for the whole hub, and belongs in plenum.yaml`
-  return { code: 'hub-project-file', text, hint: 'move it there, or remove it' }
+  const text = `${key} can only be set in plenum.yaml, not in a project file`
+  return { code: 'hub-project-file', text, hint: 'move it to plenum.yaml, or remove it' }
 }

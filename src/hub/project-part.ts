@@ -1,8 +1,8 @@
-/** Narrows a hub to one of its projects, for work that is about that project alone. Pure. */
+/** Narrows a hub to a single project. Pure. */
 import { type HubAccess, projectOfRole } from './access.ts'
 import type { Hub } from './hub.ts'
 
-/** The hub with the entries of this project only. */
+/** Returns the hub with only this project and its entries. */
 export function hubOfProject(hub: Hub, project: string): Hub {
   return {
     ...hub,
@@ -11,12 +11,12 @@ export function hubOfProject(hub: Hub, project: string): Hub {
   }
 }
 
-/** The projects that a plan of the whole hub leaves out, because one of their references is broken. */
+/** Returns the projects that a hub-wide plan skips because they have a broken reference. */
 export function projectsLeftOut({ broken = [] }: Hub): ReadonlySet<string> {
   return new Set(broken.map(({ entry }) => entry.project))
 }
 
-/** The project's own roles, with their policies. */
+/** Returns only the project's own roles and their policies. */
 export function accessOfProject({ authMount, policies, roles, confinedTo }: HubAccess, project: string): HubAccess {
   const own = roles.filter((role) => projectOfRole(role) === project)
   const names = new Set(own.flatMap((role) => role.policies))

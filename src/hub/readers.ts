@@ -1,4 +1,7 @@
-/** The roles with which processes of Airflow read: where each looks, and which entries it is to find. Pure. */
+/**
+ * Describes the roles that Airflow's processes read with: which folders each searches and which entries it should find.
+ * Pure.
+ */
 import { takesPathLists } from '../airflow/index.ts'
 import type { HubAccess } from './access.ts'
 import type { HubRole, RolePurpose } from './role.ts'
@@ -13,17 +16,17 @@ export function readersOf({ roles }: HubAccess): HubRole[] {
   return roles.filter(({ purpose }) => isReader(purpose))
 }
 
-/** The reader of the API server and the scheduler. */
+/** Returns the role that the API server and the scheduler read with. */
 export function centralReader({ teams }: Pick<Hub, 'teams'>): RolePurpose {
   return { kind: teams === 'apart' ? 'shared' : 'airflow' }
 }
 
-/** The reader that gets the originals of a project's connections and variables. */
+/** Returns the role that reads a project's original connections and variables. */
 export function readerOfProject({ teams }: Pick<Hub, 'teams'>, project: string): RolePurpose {
   return teams === 'apart' ? { kind: 'team', project } : { kind: 'airflow' }
 }
 
-/** The folders in a reader's settings, in the order in which Airflow asks them. */
+/** Returns the folders configured for a role, in the order in which Airflow searches them. */
 export function foldersAsked(hub: Layout, reader: RolePurpose, kind: ObjectKind): string[] {
   const shared = objectFolder(hub.vault, kind, SHARED)
   if (reader.kind === 'shared') return [shared]

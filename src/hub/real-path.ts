@@ -2,13 +2,16 @@
 import { dirname, isAbsolute, join, parse, sep } from 'node:path'
 import type { HubFiles } from './env-layers.ts'
 
-/** The limit of Linux. A longer chain cannot be opened. */
+/** Linux's limit on chained symbolic links. A longer chain cannot be opened. */
 const MAX_LINKS = 40
 
-/** Links in here lead to open files of a process, which their text does not name. */
+/**
+ * Links in these folders are not followed, because they point to a process's open files rather than to the path in
+ * their target.
+ */
 const PROCESS_FOLDERS: ReadonlySet<string> = new Set(['/proc', '/dev/fd'])
 
-/** `path` is absolute. */
+/** Resolves the symbolic links in `path`, which must be absolute. */
 export function realPath(path: string, files: HubFiles): string {
   let real = parse(path).root
   const rest = segmentsOf(path)
@@ -31,7 +34,7 @@ function segmentsOf(path: string): string[] {
   return path.slice(parse(path).root.length).split(sep === '/' ? '/' : /[\\/]/)
 }
 
-/** Whether `path` is `folder` or is below it. */
+/** Checks whether `path` is `folder` or is inside it. */
 export function isWithinFolder(path: string, folder: string): boolean {
   return path === folder || path.startsWith(folder.endsWith(sep) ? folder : folder + sep)
 }

@@ -1,9 +1,11 @@
 /** Splits the items of a catalog or an index into parts that Vault can store. Pure. */
 
-/** In characters. With escapes and UTF-8 a part still stays below Vault's 1 MB. */
+/**
+ * The maximum size of a part in characters. It leaves room for escaping and UTF-8 encoding within Vault's 1 MB limit.
+ */
 const MAX_PART_SIZE = 200_000
 
-/** Returns at least one part, and keeps the order. */
+/** Splits items into parts, preserving their order. Always returns at least one part. */
 export function splitIntoParts<Item>(items: readonly Item[]): Item[][] {
   const parts: Item[][] = [[]]
   let size = 0

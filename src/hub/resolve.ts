@@ -1,9 +1,9 @@
 /**
- * Turns references into values. `env` and `file` are read here. `generate` and `prompt` are only passed on: `apply/`
- * makes such a value, or asks for it, if Vault has none. `vault` is passed on as well: `apply/` copies the value.
+ * Resolves references to values. `env` and `file` references are read here. The others are passed on to `apply/`, which
+ * copies the value for `vault`, and generates or prompts for a value that Vault lacks for `generate` and `prompt`.
  *
- * Invariant: a value is wrapped in `Sensitive` as soon as it is read. When references lead nowhere, one error lists all
- * of them, each with its place and the name of its variable.
+ * Invariant: values are wrapped in `Sensitive` as soon as they are read. All unresolved references are reported in a
+ * single error, each with its location and variable name.
  */
 import { relative } from 'node:path'
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
@@ -30,31 +30,34 @@ export interface ResolveOptions {
 export interface ResolvedEntry {
   readonly entry: DeclaredEntry
   readonly fields: ReadonlyMap<string, ResolvedField>
-  /** What an import knows of the entry, for custom_metadata beside Plenum's marks. */
+  /** Metadata from an import, to store in custom_metadata alongside Plenum's marks. */
   readonly metadata?: CustomMetadata | undefined
-  /** Where an import found the values. Default: where `entry` says. */
+  /** Where an import found the values. Default: the sources that `entry` declares. */
   readonly source?: ValueSource | undefined
-  /** How many older versions an import writes first. The source had the values in this order, so none goes back. */
+  /**
+   * The number of older versions that an import writes first. They follow the source's own order, so none of them
+   * counts as reverting a value.
+   */
   readonly followsHistory?: number | undefined
 }
 
 export interface ValueSource {
-  /** `BROKER_PASSWORD in .env`, `file keys/gcp.json`, `plenum.yaml:12:7` */
+  /** A description of the source, such as `BROKER_PASSWORD in .env`, `file keys/gcp.json` or `plenum.yaml:12:7`. */
   readonly text: string
   readonly isSample: boolean
 }
 
-/** A reference that leads nowhere, or to a value that cannot be used. */
+/** A reference that does not resolve, or resolves to an unusable value. */
 export interface MissingReference {
-  /** What is missing. `port`, `uri`: there is a value, but it is not a port or a connection URI. */
+  /** The kind of problem. `port` and `uri` mean that a value exists but is not a valid port or connection URI. */
   readonly kind: 'env' | 'file' | 'port' | 'uri' | 'refused'
   /** The name of the variable, or the path of the file. */
   readonly name: string
   /** The position of the entry; undefined for the credentials of an environment. */
   readonly at: Position | undefined
-  /** `projects.trading.connections.ibkr.password`. */
+  /** The dotted path of the field, such as `projects.trading.connections.ibkr.password`. */
   readonly path: string
-  /** Why a value that is there cannot be used, or why the project may not use the reference, in words. */
+  /** A message that explains why the value is unusable, or why the project may not use the reference. */
   readonly reason?: string | undefined
 }
 
@@ -69,10 +72,10 @@ export class HubReferenceError extends Error {
     this.missing = missing
     const files = hub.envFiles.map((path) => relative(hub.folder, path)).join(', ')
     this.hint = missing.every(({ kind }) => kind === 'refused')
-      ? '`plenum plan` shows how to fix each reference'
+      ? 'run `plenum plan` to see how to fix each reference'
       : files === ''
-        ? 'set the variables, or name a file that has them:  env_files: [.env]'
-        : `set the variables, or write them into ${files}`
+        ? 'set the environment variables, or specify an env file that defines them:  env_files: [.env]'
+        : `set the environment variables, or add them to ${files}`
   }
 }
 
@@ -84,7 +87,10 @@ export function resolveEntry(entry: DeclaredEntry, options: ResolveOptions): Res
   return resolved
 }
 
-/** All entries of the hub, or the given ones, with one error for all that is missing. @throws {HubReferenceError} */
+/**
+ * Resolves the given entries (default: all of the hub's).
+ * @throws {HubReferenceError} that lists every unresolved reference
+ */
 export function resolveEntries(
   options: ResolveOptions,
   entries: readonly DeclaredEntry[] = options.hub.entries,
@@ -96,7 +102,7 @@ export function resolveEntries(
 }
 
 /**
- * Resolves a credential of an environment, which is literal, `env` or `file`.
+ * Resolves an environment's credential, which must be a literal, `env` or `file` reference.
  * @throws {HubReferenceError}
  */
 export function resolveText(reference: Reference, options: ResolveOptions): Sensitive<string> {
@@ -104,7 +110,7 @@ export function resolveText(reference: Reference, options: ResolveOptions): Sens
     return sensitive(typeof reference.value === 'string' ? reference.value : JSON.stringify(reference.value))
   }
   if (reference.kind !== 'env' && reference.kind !== 'file') {
-    throw new TypeError(`a ${reference.kind} reference has no text of its own`)
+    throw new TypeError(`a ${reference.kind} reference cannot be resolved to a string`)
   }
   const { value, reason } = read(reference, options)
   if (value !== undefined) return value
@@ -136,7 +142,7 @@ function sourceOf(reference: Reference): string {
   return reference.kind === 'env' || reference.kind === 'file' ? missingOf(reference).name : URI_FIELD
 }
 
-/** Undefined for a field that is missing, or that is empty and so not stored. */
+/** Resolves one field. Returns undefined if it is unresolved, or if it is empty and therefore not stored. */
 function resolveField(
   entry: DeclaredEntry,
   name: string,
@@ -169,8 +175,8 @@ export function placeOf(entry: DeclaredEntry, field: string): { readonly at: Pos
 }
 
 /**
- * The port as a number; undefined when the text is no port. An empty text stays empty, and the field is then not
- * stored.
+ * Converts a port to a number, or returns undefined if it is invalid. An empty string stays empty, so that the field is
+ * not stored.
  */
 function portOf(value: Sensitive<string>): Sensitive<Json> | undefined {
   const text = value.reveal().trim()
@@ -179,8 +185,8 @@ function portOf(value: Sensitive<string>): Sensitive<Json> | undefined {
 }
 
 /**
- * Leaves out the empty fields of a connection; empty values in `extra` are stored. An empty URI is kept here, so that
- * it is reported as no URI.
+ * Returns the field to store, or undefined for an empty connection field. Empty values in `extra` are stored. An empty
+ * URI is kept so that it is reported as invalid.
  */
 function storedField(entry: DeclaredEntry, name: string, value: Sensitive<Json>): ResolvedField | undefined {
   const isTop = entry.kind === 'connection' && splitFieldPath(name).length === 1 && name !== URI_FIELD
@@ -189,7 +195,10 @@ function storedField(entry: DeclaredEntry, name: string, value: Sensitive<Json>)
 
 type ReadReference = Extract<Reference, { kind: 'env' | 'file' }>
 
-/** What a reference leads to. `reason` says why it cannot be used; without value and reason there is nothing. */
+/**
+ * The result of reading a reference: a `value`, the `reason` why it is unusable, or neither if the source was not
+ * found.
+ */
 interface ReadValue {
   readonly value?: Sensitive<string>
   readonly reason?: string
@@ -200,7 +209,7 @@ function read(reference: ReadReference, options: ResolveOptions): ReadValue {
     const found = layersOf(options).get(reference.name)
     if (found?.kind !== 'not-text') return found ?? {}
     const where = found.file === undefined ? '' : ` in ${found.file.path}:${found.line}`
-    return { reason: `the environment variable ${reference.name}${where} is not UTF-8 text` }
+    return { reason: `the environment variable ${reference.name}${where} is not valid UTF-8 text` }
   }
   const content = options.files.read(reference.path)
   if (content === undefined) return {}
@@ -208,7 +217,7 @@ function read(reference: ReadReference, options: ResolveOptions): ReadValue {
   return reading.kind === 'value' ? reading : { reason: describeNoText(reading, reference.path) }
 }
 
-/** A hub's env_files are read once for all of its entries. */
+/** Caches each hub's env_files, so that they are read only once for all of its entries. */
 const layersByHub = new WeakMap<Hub, { readonly options: ResolveOptions; readonly layers: EnvLayers }>()
 
 export function layersOf(options: ResolveOptions): EnvLayers {
@@ -241,8 +250,8 @@ function describe({ kind, name, at, path, reason }: MissingReference, hub: Hub):
 
 const WHAT: Readonly<Record<MissingReference['kind'], (name: string) => string>> = {
   env: (name) => `${unsetVariable(name)} is not set`,
-  file: () => 'the file of this reference cannot be read',
+  file: () => 'cannot read the referenced file',
   refused: (name) => `${name} is not allowed`,
   uri: (name) => `${name} ${NO_URI}`,
-  port: (name) => `${name} does not hold a port, which is ${PORT_TEXT}`,
+  port: (name) => `${name} does not contain a valid port: expected ${PORT_TEXT}`,
 }

@@ -1,4 +1,7 @@
-/** Who may read the digests of revoked values: the roles that write entries, each for the values that it can read anyway. */
+/**
+ * Policy rules for reading the digests of revoked values. Each role that writes entries can read the digests of only
+ * those values that it could read anyway.
+ */
 import { mayRead } from './access-policies.ts'
 import type { Hub } from './hub.ts'
 import { REVOKED_KINDS, revokedFolder, revokedPath } from './layout.ts'
@@ -19,7 +22,10 @@ export function revokedRulesOfProject(hub: Hub, project: string): PolicyRule[] {
   )
 }
 
-/** A policy as the releases before these rules wrote it. A pipeline keeps working with that until the operator applies. */
+/**
+ * Returns a policy as it was written by releases before these rules existed. Pipelines keep working with that older
+ * policy until the operator runs apply.
+ */
 export function withoutRevokedRules(text: string): string {
   const blocks = text.trimEnd().split('\n\n')
   return `${blocks.filter((block) => !block.startsWith(`# ${WHY}\n`)).join('\n\n')}\n`

@@ -1,12 +1,12 @@
 /**
- * Where a role lies in Vault, and its id in a plan: the name alone for AppRole, `<mount>/<name>` for every other auth
- * method.
+ * Converts between a role's location in Vault and its id in a plan. The id is the role's name for AppRole, and
+ * `<mount>/<name>` for other auth methods.
  */
 import { AUTH_MOUNT } from './access-policies.ts'
 import type { VaultRole } from './role.ts'
 
 export interface RolePlace {
-  /** Below `auth/`. */
+  /** The mount path of the auth method, under `auth/`. */
   readonly mount: string
   readonly name: string
 }

@@ -1,9 +1,10 @@
 /**
- * The settings of each kind of AppRole role, under Vault's own names. Times are in seconds; 0 means no limit.
+ * The settings of each kind of AppRole role, using Vault's parameter names. Durations are in seconds, and 0 means no
+ * limit.
  *
- * Every setting is given explicitly, defaults included, so that a plan notices a role that was changed by hand. Left
- * out are those that only narrow a role and that Vault reads back as null or [] (`secret_id_bound_cidrs`,
- * `token_bound_cidrs`: they may be set by hand), and `local_secret_ids`, which cannot be changed.
+ * All settings, including defaults, are explicit so that a plan detects manual changes. The exceptions are
+ * `local_secret_ids`, which cannot be changed, and `secret_id_bound_cidrs` and `token_bound_cidrs`, which only restrict
+ * a role, are read back as null or [], and may be set manually.
  */
 import type { RolePurpose } from './role.ts'
 
@@ -13,7 +14,7 @@ export interface RoleSettings extends TokenSettings {
   readonly secret_id_ttl: number
 }
 
-/** The settings of the tokens that a role gives. Roles of all auth methods have them. */
+/** The settings of the tokens that a role issues. They are common to all auth methods. */
 export interface TokenSettings {
   readonly token_explicit_max_ttl: number
   readonly token_max_ttl: number
@@ -33,32 +34,35 @@ type Lifetimes = Pick<RoleSettings, 'secret_id_ttl' | 'token_max_ttl' | 'token_t
 
 const BY_READER = {
   /**
-   * Airflow logs in once per process, and on Airflow 3.0 to 3.3.1 once per secret. It never renews a token, and logs in
-   * again when one has expired. Batch tokens are not stored, so these many logins leave nothing behind. They cannot be
-   * revoked either, so a stolen one is limited to an hour. A change of the policy takes effect at once. The secret-id
-   * does not expire: Airflow cannot fetch a new one, and when logins fail it silently falls back to environment
-   * variables and its database. It is replaced by hand or by `plenum up`.
+   * Airflow logs in once per process (once per secret on Airflow 3.0 to 3.3.1). It never renews a token, and logs in
+   * again when one expires. Batch tokens are not stored, so the many logins leave nothing behind. They cannot be
+   * revoked, so their lifetime is limited to an hour, although policy changes take effect immediately.
+   *
+   * The secret ID does not expire, because Airflow cannot fetch a new one and silently falls back to environment
+   * variables and its database when login fails. It is replaced manually or by `plenum up`.
    */
   airflow: { token_type: 'batch', token_ttl: HOUR, token_max_ttl: HOUR, secret_id_ttl: 0 },
   /**
-   * Services are long-running and mostly renew their token (Vault Agent, client libraries). So they get a service token
-   * for an hour, renewable for a day, which can be revoked with one call when it leaks. The secret-id does not expire,
-   * because nobody watches over each service.
+   * Services are long-running and usually renew their token (with Vault Agent or a client library). They get a one-hour
+   * service token, renewable for up to a day, that a single call can revoke if it leaks. The secret ID does not expire,
+   * because individual services are not monitored.
    */
   project: { token_type: 'service', token_ttl: HOUR, token_max_ttl: DAY, secret_id_ttl: 0 },
   /**
-   * A pipeline runs for minutes. It gets a service token, so that it can be revoked at the end or in an emergency. The
-   * secret-id is kept in the settings of the pipeline, where secrets are forgotten: after 90 days logins fail, loudly.
+   * A pipeline runs for minutes. It gets a service token, which can be revoked when the run ends or in an emergency.
+   * The secret ID expires after 90 days, because secrets in pipeline settings tend to be forgotten and a failed login
+   * there is easy to notice.
    */
   ci: { token_type: 'service', token_ttl: 15 * MINUTE, token_max_ttl: HOUR, secret_id_ttl: 90 * DAY },
   /**
-   * `plenum sync` runs for months and logs in anew every hour. The secret-id does not expire, because sync would then
-   * stop unnoticed. An expiry would also gain little: the password of Airflow's database is kept beside it.
+   * `plenum sync` runs for months and logs in again every hour. The secret ID does not expire, because sync would then
+   * stop unnoticed. Expiry would also add little security, since the password of Airflow's database is stored next to
+   * it.
    */
   sync: { token_type: 'service', token_ttl: HOUR, token_max_ttl: HOUR, secret_id_ttl: 0 },
   /**
-   * The token lasts a working day at most, with renewals. The secret-id is made for a person and is sooner or later
-   * forgotten on a disk, so it expires.
+   * An operator's token can be renewed for at most one working day. The secret ID expires, because it is issued to a
+   * person and is likely to be forgotten on a disk.
    */
   operator: { token_type: 'service', token_ttl: HOUR, token_max_ttl: 8 * HOUR, secret_id_ttl: 30 * DAY },
 } as const
@@ -74,7 +78,7 @@ const LIFETIMES: Readonly<Record<RolePurpose['kind'], Lifetimes>> = {
 export function roleSettings(kind: RolePurpose['kind'], policies: readonly string[]): RoleSettings {
   return {
     bind_secret_id: true,
-    // No limit: every process of Airflow and every run of a pipeline or a command logs in with the same secret-id.
+    // Unlimited, because every Airflow process, pipeline run and command logs in with the same secret ID.
     secret_id_num_uses: 0,
     secret_id_ttl: LIFETIMES[kind].secret_id_ttl,
     ...tokenSettings(kind, policies),
@@ -86,11 +90,11 @@ export function tokenSettings(kind: RolePurpose['kind'], policies: readonly stri
   return {
     token_explicit_max_ttl: 0,
     token_max_ttl,
-    // The default policy allows a token to look at, renew and revoke itself, and little else. Providers up to 4.8.0
-    // look their token up at every login and fail without it. Newer ones would work without it, but then a downgrade of
-    // the provider, or a version given as `4.8`, would break every look-up.
+    // Keep the default policy, which mainly lets a token look up, renew and revoke itself. Providers up to 4.8.0 look
+    // up their token at every login and fail without it. Newer providers do not need it, but a downgrade, or a version
+    // specified as just `4.8`, would then break every lookup.
     token_no_default_policy: false,
-    // Look-ups of the token itself count as uses, too. Batch tokens cannot be limited at all.
+    // Unlimited, because a token's self-lookups also count as uses, and batch tokens cannot be limited at all.
     token_num_uses: 0,
     token_period: 0,
     token_policies: policies,
@@ -99,5 +103,5 @@ export function tokenSettings(kind: RolePurpose['kind'], policies: readonly stri
   }
 }
 
-/** The names of all settings. CI may write a role with these and no others. */
+/** The names of all role settings. These are the only parameters that CI may write to a role. */
 export const SETTING_NAMES: readonly string[] = Object.keys(roleSettings('airflow', []))

@@ -16,7 +16,7 @@ export type RolePurpose =
 interface OfProject<Kind> {
   readonly kind: Kind
   readonly project: string
-  /** Default: `project`. */
+  /** The project's name in Vault. Default: the value of `project`. */
   readonly vaultName?: string
 }
 
@@ -24,13 +24,13 @@ export interface HubRole {
   readonly name: string
   readonly purpose: RolePurpose
   readonly policies: readonly string[]
-  /** In Vault's own words, as `GET auth/approle/role/<name>` returns them. */
+  /** The role's settings, in the form that `GET auth/approle/role/<name>` returns. */
   readonly settings: Readonly<Record<string, Json>>
-  /** How it logs in without a credential. Undefined: with AppRole. */
+  /** The platform identity that the role logs in with. If undefined, it uses AppRole. */
   readonly login?: PlatformLogin | undefined
 }
 
-/** As much of a role as it takes to compare and write it. */
+/** The parts of a role needed to compare it with Vault and write it. */
 export interface VaultRole extends Pick<HubRole, 'name' | 'policies' | 'settings'> {
   readonly login?: Pick<PlatformLogin, 'kind' | 'mount'> | undefined
 }

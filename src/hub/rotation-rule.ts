@@ -1,8 +1,8 @@
 /**
- * Reads the key `rotate` of an entry. Pure. `rules/rotation.ts` checks what concerns more than the key itself.
+ * Parses an entry's `rotate` key. Checks that involve other keys are in `rules/rotation.ts`. Pure.
  *
- * A secret may have a field of that name, and a variable may be any mapping. So there it is a rule only if it has `by` or
- * `every`, and in a variable only beside a reference.
+ * A service secret may have a field called `rotate`, and a variable may be any mapping. For those entries, `rotate`
+ * counts as a rule only if it contains `by` or `every`. In a variable it must also be next to a reference.
  */
 import { z } from 'zod'
 import { nearestWord } from '../airflow/index.ts'
@@ -17,18 +17,25 @@ const time = z.string().refine((text) => durationMs(text) !== undefined)
 const RULE = z.strictObject({
   by: z
     .enum(['postgres', 'mysql', 'generate', 'command', 'hand'])
-    .meta({ description: 'Who changes the value: postgres, mysql, generate, command or hand.' }),
-  every: time.optional().meta({ description: 'When it is due, such as 90d. Left out: never.' }),
-  grace: time.optional().meta({ description: 'How long the old value stays valid at least; 1h when left out.' }),
-  field: name.optional().meta({ description: 'The field that changes. Left out: the password, or the only field.' }),
-  admin: name.optional().meta({ description: 'The id of the connection that may change the passwords of users.' }),
-  users: z.array(name).min(1).max(2).optional().meta({ description: 'A list of one user, or two that take turns.' }),
-  command: z.array(name).min(1).optional().meta({ description: 'A list of the program and its arguments.' }),
+    .meta({ description: 'How the value is rotated: postgres, mysql, generate, command or hand.' }),
+  every: time.optional().meta({ description: 'How often to rotate, for example 90d. Default: only on request.' }),
+  grace: time.optional().meta({ description: 'The minimum time for which the old value stays valid. Default: 1h.' }),
+  field: name.optional().meta({ description: "The field to rotate. Default: password, or the entry's only field." }),
+  admin: name
+    .optional()
+    .meta({ description: 'The id of the connection used to change the passwords of the listed users.' }),
+  users: z
+    .array(name)
+    .min(1)
+    .max(2)
+    .optional()
+    .meta({ description: 'A list of one database user, or two users to alternate between.' }),
+  command: z.array(name).min(1).optional().meta({ description: 'The program to run and its arguments, as a list.' }),
 })
 
 const { $schema: _, ...FOR_EDITORS } = z.toJSONSchema(RULE)
 
-/** Lets everything through, because `readRotationRule` has the better words. */
+/** The schema of `rotate`. It accepts any value, because `readRotationRule` validates it with better messages. */
 export const ROTATE: z.ZodType<Json> = z
   .unknown()
   .meta({ ...FOR_EDITORS, description: 'How `plenum rotate` replaces the value.' }) as z.ZodType<Json>
@@ -37,7 +44,7 @@ export function isRotationRule(raw: Json | undefined): boolean {
   return typeof raw === 'object' && raw !== null && ('by' in raw || 'every' in raw)
 }
 
-/** `defaultField` counts where the rule names none. */
+/** Parses and validates a rotation rule. `defaultField` is used if the rule specifies no `field`. */
 export function readRotationRule(
   raw: Json,
   defaultField: string,
@@ -48,7 +55,9 @@ export function readRotationRule(
   for (const issue of error?.issues ?? []) {
     const [key, shape] = Object.entries(RULE.shape).find(([one]) => one === issue.path[0]) ?? []
     const text =
-      key === undefined ? `rotate can only have ${Object.keys(RULE.shape).join(', ')}` : `${key} is missing or wrong`
+      key === undefined
+        ? `rotate must be a mapping with only these keys: ${Object.keys(RULE.shape).join(', ')}`
+        : `${key} is missing or invalid`
     const meant =
       issue.code === 'unrecognized_keys' ? nearestWord(issue.keys[0] ?? '', Object.keys(RULE.shape)) : undefined
     const hint =

@@ -1,9 +1,9 @@
 /**
- * The structure of plenum.yaml, with the description that editors show for each key. This one definition checks the
- * file (`explain.ts` puts its errors into words) and gives the JSON Schema (`json-schema.ts`).
+ * The schema of plenum.yaml, including the description that editors show for each key. It is used both to validate the
+ * file (`explain.ts` turns the errors into messages) and to generate the JSON Schema (`json-schema.ts`).
  *
- * It covers the structure only. Ids, paths, addresses and everything that concerns two places of the file are checked
- * by the rules (`rules/`).
+ * The schema only covers structure. Ids, paths, addresses and constraints that span several keys are checked in
+ * `rules/`.
  */
 import { z } from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
@@ -18,7 +18,7 @@ import { isRotationRule, ROTATE } from './rotation-rule.ts'
 import { ALLOW, ALLOW_KEYS, SHARING, TEAMS, VAULT_NAME } from './teams-schema.ts'
 import type { WrittenHub, WrittenVaultTarget } from './written.ts'
 
-/** How long a generated value may be, both ends included. */
+/** The minimum and maximum length of a generated value, inclusive. */
 export const LENGTH_RANGE = { least: 8, most: 1024 } as const
 export const DEFAULT_LENGTH: number = DEFAULT_RECIPE.length
 export const VAULT_DEFAULTS: WrittenHub['vault'] = {
@@ -27,25 +27,28 @@ export const VAULT_DEFAULTS: WrittenHub['vault'] = {
   variables: 'airflow/variables',
   projects: 'projects',
 }
-/** The form of an environment variable's name. */
+/** Matches a valid environment variable name. */
 export const ENV_NAME: RegExp = /^[A-Za-z_][A-Za-z0-9_]*$/
 
 const nonEmpty = z.string().min(1)
-/** Lets editors accept a number without quotes. Plenum itself gets a text, because `text-places.ts` makes one of it. */
+/**
+ * Lets editors accept an unquoted number. Plenum itself always sees a string, because `text-places.ts` converts the
+ * number.
+ */
 const TEXT_OR_NUMBER = { type: ['string', 'number'] } as const
 
 const env = z.strictObject({ env: z.string().regex(ENV_NAME) }).meta({
   description:
-    'The environment variable of this name: from the process environment, else from the first of env_files that has it.',
+    'Reads the value from this environment variable. The process environment is checked first, then each file in env_files.',
 })
 const fileForm = {
   encoding: z.enum(FILE_ENCODINGS).exactOptional().meta({
     description:
-      'base64 for a file that is not text: its bytes are stored as base64. latin1 or windows-1252 for the text of an old editor. When left out: UTF-8, or UTF-16 with its byte order mark.',
+      'Encoding of the file. Use base64 to store a binary file as base64, and latin1 or windows-1252 for legacy text files. Default: UTF-8, or UTF-16 if the file has a UTF-16 byte order mark.',
   }),
   newline: z.enum(LAST_NEWLINES).exactOptional().meta({
     description:
-      'Whether the newline at the end of the file is kept. When left out: dropped, but kept in base64 and in a PEM text.',
+      "Whether to keep the file's trailing newline. By default it is removed, except from PEM files and with base64 encoding.",
   }),
 }
 const file = z
@@ -53,7 +56,9 @@ const file = z
     file: z.union([
       nonEmpty,
       z.strictObject({
-        path: nonEmpty.meta({ description: 'A relative path begins at the folder of plenum.yaml.' }),
+        path: nonEmpty.meta({
+          description: 'Path of the file. Relative paths are resolved from the folder that contains plenum.yaml.',
+        }),
         ...fileForm,
       }),
     ]),
@@ -61,16 +66,16 @@ const file = z
   .meta({
     id: 'file',
     description:
-      'The text of this file, without one newline at its end; a PEM text keeps it. A relative path begins at the folder of plenum.yaml.',
+      'Reads the value from this file. One trailing newline is removed, except from PEM files. Relative paths are resolved from the folder that contains plenum.yaml.',
     examples: [{ file: './key.pem' }, { file: { path: './keytab', encoding: 'base64' } }],
   })
 /**
- * The short form of a file with its encoding. It is for places where a mapping with several keys cannot be the value
- * itself.
+ * The shorthand `{ file: …, encoding: … }`. It is only allowed where a mapping with several keys cannot be a literal
+ * value.
  */
 const shortFile = z.strictObject({ file: nonEmpty, ...fileForm }).meta({
   id: 'fileWithEncoding',
-  description: 'A file, with its encoding.',
+  description: 'Reads the value from this file, using the specified encoding.',
   examples: [{ file: './keytab', encoding: 'base64' }],
 })
 const generate = z
@@ -82,33 +87,34 @@ const generate = z
         .max(LENGTH_RANGE.most)
         .default(DEFAULT_LENGTH)
         .meta({
-          description: `Characters, from ${LENGTH_RANGE.least} to ${LENGTH_RANGE.most}; ${DEFAULT_LENGTH} when left out.`,
+          description: `Number of characters, from ${LENGTH_RANGE.least} to ${LENGTH_RANGE.most}. Default: ${DEFAULT_LENGTH}.`,
         }),
       alphabet: z
         .string()
         .refine((text) => alphabetOf(text) !== undefined)
         .default('alphanumeric')
         .meta({
-          description: `alphanumeric (when left out), hex, base64url, printable, or the characters themselves: at least ${MIN_CHARACTERS} different ones, visible ASCII.`,
+          description: `Characters to use: alphanumeric (default), hex, base64url, printable, or a string of at least ${MIN_CHARACTERS} different visible ASCII characters.`,
           examples: ['alphanumeric', 'hex', 'base64url', 'printable'],
         }),
     }),
   })
   .meta({
-    description: 'Made at random when Vault has no value yet, and kept ever after.',
+    description: 'Generates a random value if Vault does not have one yet. An existing value is never replaced.',
     examples: [{ generate: {} }, { generate: { length: 40, alphabet: 'hex' } }],
   })
-const prompt = z
-  .strictObject({ prompt: nonEmpty })
-  .meta({ description: 'Asked on the terminal, with this question, when Vault has no value yet; kept ever after.' })
+const prompt = z.strictObject({ prompt: nonEmpty }).meta({
+  description:
+    'Prompts for the value in the terminal, using this question, if Vault does not have a value yet. An existing value is never replaced.',
+})
 const vault = z
   .strictObject({
     vault: z.strictObject({
-      path: nonEmpty.meta({ description: 'Path below the mount, without the mount and without data/.' }),
-      field: nonEmpty.meta({ description: 'Key in the data of that entry.' }),
+      path: nonEmpty.meta({ description: 'Path of the source entry, relative to the mount and without data/.' }),
+      field: nonEmpty.meta({ description: 'Field to copy from the source entry.' }),
     }),
   })
-  .meta({ description: 'Copied from another entry of the same KV mount.' })
+  .meta({ description: 'Copies the value from another entry in the same KV mount.' })
 
 const anywhere = [env, file, generate, prompt, vault] as const
 const references = [...anywhere, shortFile] as const
@@ -117,21 +123,23 @@ const text = z.union([
   ...references,
   z
     .strictObject({ literal: z.string() })
-    .meta({ description: 'Exactly this text, which is not a secret although it looks like one.' }),
+    .meta({ description: 'Uses this string as is. Marks a value that looks like a secret as not secret.' }),
 ])
 const textOf = (description: string): typeof text => text.meta({ description })
 
-/** Any JSON; `document.ts` lets nothing else through. `readValue` decides what it means. */
+/**
+ * Accepts any JSON value (`document.ts` has already rejected everything else). `readValue` interprets the value later.
+ */
 const anything = z.unknown() as z.ZodType<Json>
 const literal = z.strictObject({ literal: anything }).meta({
   description:
-    'Exactly this value, where it would otherwise be read as a reference or a secret: { literal: { env: prod } } is the object {"env": "prod"}.',
+    'Uses this value as is, instead of treating it as a reference or a secret. For example, { literal: { env: prod } } is the object {"env": "prod"}.',
 })
 const anyValue = z.union([z.string(), z.number(), z.boolean(), ...anywhere, literal, anything])
 
-const external = z
-  .literal(true)
-  .meta({ description: 'Someone else writes this entry: it has to exist in Vault, and Plenum never touches it.' })
+const external = z.literal(true).meta({
+  description: 'The value is not managed by plenum.yaml. The entry must exist in Vault, and Plenum never modifies it.',
+})
 
 const connection = z
   .strictObject({
@@ -141,21 +149,21 @@ const connection = z
       .optional()
       .meta({
         description:
-          'The whole connection as a URI, as AIRFLOW_CONN_… variables hold it. No other field except description is allowed with it. Has to be a reference if it has a password.',
+          'The whole connection as a URI, in the format of AIRFLOW_CONN_… variables. Cannot be combined with any field except description. Must be a reference if the URI contains a password.',
         examples: [{ env: 'SHOP_URL' }],
       }),
     conn_type: nonEmpty.optional().meta({
-      description: 'The connection type, as Airflow names it: http, postgres, google_cloud_platform, ...',
+      description: 'The Airflow connection type, such as http, postgres or google_cloud_platform.',
       examples: ['http', 'postgres', 'generic'],
     }),
-    description: textOf('Shown in Airflow. Not secret.').optional(),
-    host: textOf('Host name, address or URL. Never with a password in it.').optional(),
+    description: textOf('Description shown in Airflow. Not secret.').optional(),
+    host: textOf('Host name, address or URL. Must not contain a password.').optional(),
     login: textOf('User name, account or key id.').optional(),
     password: z
       .union(references)
       .optional()
-      .meta({ description: 'A secret: always a reference, never the password itself.' }),
-    schema: textOf('Database, schema or, for http, the protocol.').optional(),
+      .meta({ description: 'The password. Must be a reference such as { env: NAME }, never a plaintext value.' }),
+    schema: textOf('Database or schema name. For http connections, the protocol.').optional(),
     port: z
       .union([
         z.int().min(PORT_RANGE.least).max(PORT_RANGE.most),
@@ -169,27 +177,28 @@ const connection = z
         vault,
       ])
       .optional()
-      .meta({ description: `A number from ${PORT_RANGE.least} to ${PORT_RANGE.most}.` }),
+      .meta({ description: `Port number, from ${PORT_RANGE.least} to ${PORT_RANGE.most}.` }),
     extra: z.record(z.string(), anyValue).optional().meta({
       description:
-        'Everything else the connection type knows. Values keep their types. A mapping with one key that is env, file, generate, prompt or vault is a reference, also further down; write { literal: { env: prod } } for an object that has such a key itself. Secrets have to be references; { literal: … } also says that a value is not a secret.',
+        'Additional settings for the connection type. Values keep their types. At any depth, a mapping whose only key is env, file, generate, prompt or vault is a reference. To store such a mapping as data, write { literal: { env: prod } }. Secrets must be references. Use { literal: … } to mark a value as not secret.',
     }),
     rotate: ROTATE.optional(),
     ...SHARING,
   })
   .meta({
-    description: 'An Airflow connection. Its id is the conn_id.',
+    description: 'An Airflow connection. The key is its conn_id.',
     anyOf: [{ required: ['conn_type'] }, { required: ['uri'] }, { required: ['external'] }],
   })
 
 const variable = z.union([z.strictObject({ external }), ...anyValue.options]).meta({
   description:
-    'An Airflow variable. A text is stored as it is; numbers, true, false, lists and mappings are stored as JSON text, as `deserialize_json=True` reads them. References as everywhere; { literal: … } for a mapping that looks like one. A secret needs a reference; { literal: … } also says that a value is not a secret. With teams apart, { value: …, shared: true } or share_with shares it.',
+    'An Airflow variable. Strings are stored as is. Numbers, booleans, lists and mappings are stored as JSON, for use with `deserialize_json=True`. Secrets must be references. Use { literal: … } for a mapping that looks like a reference, or to mark a value as not secret. With `teams: apart`, share the variable with { value: …, shared: true } or share_with.',
 })
 
 const rotatedSecret = z.object({ rotate: ROTATE.refine(isRotationRule) }).catchall(z.union(references))
 const secret = z.union([z.strictObject({ external }), z.record(z.string(), z.union(references)), rotatedSecret]).meta({
-  description: "A secret of the project's own services, which Airflow does not read. Every field is a reference.",
+  description:
+    "A service secret, used by the project's own services and not by Airflow. Every field must be a reference.",
 })
 
 const project = z
@@ -199,14 +208,14 @@ const project = z
       .min(1)
       .max(512)
       .optional()
-      .meta({ description: 'Whom to ask. Written to the metadata of every entry of the project.' }),
+      .meta({ description: 'Contact for this project. Written to the metadata of each of its entries.' }),
     vault_name: VAULT_NAME,
     allow: ALLOW,
     connections: z.record(z.string(), connection).optional().meta({ description: 'Airflow connections by conn_id.' }),
     variables: z.record(z.string(), variable).optional().meta({ description: 'Airflow variables by key.' }),
     secrets: z.record(z.string(), secret).optional().meta({
       description:
-        "Secrets of the project's own services, at <vault.projects>/<project>/<name>. Only the project's role reads them.",
+        "Secrets for the project's own services, stored at <vault.projects>/<project>/<name>. Only the project's role reads them.",
     }),
   })
   .meta({ description: 'The connections, variables and secrets of one team.' })
@@ -219,16 +228,16 @@ const auth = z
       .strictObject({
         mount: nonEmpty
           .default('approle')
-          .meta({ description: 'Where the AppRole method is mounted, below auth/; approle when left out.' }),
-        role_id: credential.meta({ description: 'Not secret: may be written here as text.' }),
-        secret_id: credential.meta({ description: 'Secret: { env: … } or { file: … }.' }),
+          .meta({ description: 'Mount path of the AppRole auth method, under auth/. Default: approle.' }),
+        role_id: credential.meta({ description: 'The role ID. It is not secret, so it may be written in plaintext.' }),
+        secret_id: credential.meta({ description: 'The secret ID, as { env: … } or { file: … }.' }),
       })
       .optional()
       .meta({ description: 'Log in with an AppRole.' }),
   })
   .meta({
     description:
-      'How to log in to this Vault: exactly one of token and approle. Left out: VAULT_TOKEN, else ~/.vault-token.',
+      'How to log in to this Vault. Set either token or approle. Default: the token in VAULT_TOKEN, then ~/.vault-token.',
   })
 
 const vaultTarget = z
@@ -239,87 +248,90 @@ const vaultTarget = z
       .optional()
       .meta({
         description:
-          'URLs of further nodes of the same cluster. Plenum asks the active one, and another when that does not answer.',
+          'URLs of the other nodes in the cluster. Plenum uses the active node, and tries another node if it does not respond.',
         examples: [['https://vault-2.example.com:8200', 'https://vault-3.example.com:8200']],
       }),
     airflow_address: nonEmpty.optional().meta({
-      description: 'The one URL that Airflow uses: a name or a load balancer in front of all nodes. Left out: address.',
+      description:
+        'The URL that Airflow uses, such as a DNS name or load balancer in front of all nodes. Default: the value of address.',
       examples: ['https://vault.example.com:8200'],
     }),
     airflow_credentials_dir: nonEmpty.optional().meta({
       description:
-        "The absolute path on Airflow's machines to which the folders of its roles are copied or mounted. Airflow's settings name the files there. Left out: .plenum/credentials/ENVIRONMENT on this machine.",
+        "Absolute path on Airflow's machines where its credential folders are copied or mounted. Airflow's settings refer to files under this path. Default: .plenum/credentials/ENVIRONMENT on this machine.",
       examples: ['/etc/plenum'],
     }),
-    namespace: nonEmpty.optional().meta({ description: 'Vault namespace, where the server has them.' }),
+    namespace: nonEmpty.optional().meta({ description: 'Vault namespace, if the server supports namespaces.' }),
     ca_cert: nonEmpty
       .optional()
-      .meta({ description: 'File with the CA certificates (PEM) that the certificate of the server is checked with.' }),
+      .meta({ description: "File with the CA certificates (PEM) used to verify the server's certificate." }),
     client_cert: nonEmpty
       .optional()
-      .meta({ description: 'File with the client certificate (PEM), where the server asks for one.' }),
-    client_key: nonEmpty.optional().meta({ description: 'File with the key (PEM) of client_cert.' }),
+      .meta({ description: 'File with the client certificate (PEM), if the server requires one.' }),
+    client_key: nonEmpty.optional().meta({ description: 'File with the private key (PEM) for client_cert.' }),
     auth: auth.optional(),
     confined: z.boolean().optional().meta({
       description:
-        "Vault's administrator writes the mounts, policies and roles, which `plenum admin` prints. No role of the hub can change a policy.",
+        "Set to true if a Vault administrator creates the mounts, policies and roles, using the output of `plenum admin`. None of the hub's roles can then change a policy.",
     }),
     airflow_auth: PLATFORM_LOGIN.optional().meta({
       description:
-        'How Airflow logs in with the identity that its platform gives it: exactly one of kubernetes and jwt. Left out: with AppRole, and a secret_id that `plenum up` issues.',
+        'How Airflow logs in with its platform identity. Set either kubernetes or jwt. By default, Airflow uses AppRole with a secret ID issued by `plenum up`.',
     }),
     team_auth: z.record(z.string(), PLATFORM_LOGIN).optional().meta({
-      description: 'With teams apart: how the workers of each project log in, written as airflow_auth is.',
+      description:
+        "How each project's workers log in, in the same format as airflow_auth. For use with `teams: apart`.",
     }),
     pipeline: PIPELINE.optional().meta({
-      description: 'The pipeline that signs in with its own token and applies the hub. `plenum ci` writes this.',
+      description: 'The CI pipeline that logs in with its own token and applies plenum.yaml. Written by `plenum ci`.',
     }),
-    team_pipelines: z
-      .record(z.string(), PIPELINE)
-      .optional()
-      .meta({ description: 'With teams apart: the pipeline of each project, written as pipeline is.' }),
+    team_pipelines: z.record(z.string(), PIPELINE).optional().meta({
+      description: "Each project's CI pipeline, in the same format as pipeline. For use with `teams: apart`.",
+    }),
   })
-  .meta({ description: 'A Vault or OpenBao that is already there.' })
+  .meta({ description: 'An existing Vault or OpenBao server.' })
 
 const environment = z
   .strictObject({
-    vault: z
-      .union([z.literal('embedded'), vaultTarget])
-      .meta({ description: 'embedded (the server that `plenum up` starts), or how to reach a Vault.' }),
+    vault: z.union([z.literal('embedded'), vaultTarget]).meta({
+      description:
+        'Either embedded (the server that `plenum up` starts) or the connection settings for an existing Vault.',
+    }),
     listen: nonEmpty.optional().meta({
       description:
-        "Where the embedded server listens for containers as well, with TLS: the address of Docker's bridge, and a port.",
+        "Additional address on which the embedded server accepts TLS connections from containers: Docker's bridge address and a port.",
       examples: ['172.17.0.1:8200'],
     }),
     containers: z.boolean().optional().meta({
-      description: 'Airflow runs in containers: `plenum up` writes the folder of credentials that they mount.',
+      description:
+        'Set to true if Airflow runs in containers. `plenum up` then writes a credential folder for the containers to mount.',
     }),
     agent: AGENT.optional().meta({
-      description: 'Airflow reads through `plenum agent`, which outlasts an outage of Vault.',
+      description: 'Makes Airflow read through `plenum agent`, which keeps serving secrets during a Vault outage.',
     }),
     ...DIFFERENCES,
   })
-  .meta({ description: 'One place where this hub lives. Chosen with -e.' })
+  .meta({ description: 'An environment of this hub. Select it with -e.' })
 
-const path = (description: string, usual: string): z.ZodDefault<z.ZodString> =>
-  nonEmpty.default(usual).meta({ description })
+const path = (description: string, defaultPath: string): z.ZodDefault<z.ZodString> =>
+  nonEmpty.default(defaultPath).meta({ description })
 
 const hub = z
   .strictObject({
-    version: z.literal([1, '1']).meta({ description: 'Version of this file format: 1.' }),
+    version: z.literal([1, '1']).meta({ description: 'Version of the file format. Must be 1.' }),
     hub: nonEmpty.meta({
-      description: 'Name of the hub, lower case. Part of the names of its policies and roles in Vault.',
+      description: "Name of the hub, in lower case. Used in the names of the hub's Vault policies and roles.",
     }),
     airflow: z
       .strictObject({
         version: nonEmpty.meta({
           ...TEXT_OR_NUMBER,
-          description: 'Version of Airflow. Decides which settings Plenum writes for it.',
+          description: 'Airflow version. Determines which settings Plenum generates for Airflow.',
           examples: ['3.3', '2.11'],
         }),
         provider: nonEmpty.meta({
           ...TEXT_OR_NUMBER,
-          description: 'Version of apache-airflow-providers-hashicorp. Decides how secrets are read.',
+          description: 'Version of apache-airflow-providers-hashicorp. Determines how Airflow reads secrets.',
           examples: ['4.8', '4.8.4'],
         }),
         options: z
@@ -327,41 +339,41 @@ const hub = z
           .optional()
           .meta({
             description:
-              "Airflow's own options that it reads from Vault. Each names a secret, <project>/<name>, which has the option in its field `value`.",
+              'Airflow configuration options to read from Vault. Map each option to a service secret, <project>/<name>, whose `value` field contains the setting.',
             examples: [{ 'core.fernet_key': 'platform/fernet_key' }],
           }),
         page: z.boolean().optional().meta({
           description:
-            'Adds a role that reads no values, and the settings for the page that lists connections and variables inside Airflow.',
+            'Enables the page in Airflow that lists connections and variables. Adds its settings and a role that cannot read values.',
         }),
         ui_url: nonEmpty.optional().meta({
-          description: "Address of Plenum's web UI, which that page links to. Default: http://127.0.0.1:8190.",
+          description: "URL of Plenum's web UI, which the page in Airflow links to. Default: http://127.0.0.1:8190.",
           examples: ['https://plenum.example.com'],
         }),
       })
-      .meta({ description: 'The Airflow that reads the secrets.' }),
+      .meta({ description: 'The Airflow deployment that reads the secrets.' }),
     vault: z
       .strictObject({
-        mount: path('Where the KV version 2 engine is mounted; secret when left out.', VAULT_DEFAULTS.mount),
+        mount: path('Mount path of the KV version 2 engine. Default: secret.', VAULT_DEFAULTS.mount),
         connections: path(
-          'Folder of the connections below the mount; airflow/connections when left out.',
+          'Folder for connections, relative to the mount. Default: airflow/connections.',
           VAULT_DEFAULTS.connections,
         ),
         variables: path(
-          'Folder of the variables below the mount; airflow/variables when left out.',
+          'Folder for variables, relative to the mount. Default: airflow/variables.',
           VAULT_DEFAULTS.variables,
         ),
         projects: path(
-          "Folder of the projects' own secrets below the mount; projects when left out.",
+          'Folder for service secrets, relative to the mount. Default: projects.',
           VAULT_DEFAULTS.projects,
         ),
       })
       .default(VAULT_DEFAULTS)
-      .meta({ description: 'Where the entries are in Vault. Paths are written without the mount and without data/.' }),
+      .meta({ description: 'Where entries are stored in Vault. Write paths without the mount and without data/.' }),
     teams: TEAMS,
     store: nonEmpty.optional().meta({
       description:
-        'A name, not a path. The embedded server keeps its data in ~/.local/share/plenum/stores/NAME, where `git clean` does not delete it. Left out: in .plenum.',
+        "Name (not a path) of the embedded server's data store. The data is stored in ~/.local/share/plenum/stores/NAME, where `git clean` cannot delete it. By default, it is stored in .plenum.",
       examples: ['analytics-5f3a9c1e'],
     }),
     env_files: z
@@ -369,49 +381,57 @@ const hub = z
       .default([])
       .meta({
         description:
-          'Files read for env references, after the process environment; the first that has a variable wins. Read as python-dotenv does, but ${NAME} is left alone in single quotes.',
+          'Files in which env references are looked up, after the process environment. The first file that sets a variable wins. Files are parsed as in python-dotenv, except that ${NAME} is not expanded in single quotes.',
         examples: [['.env']],
       }),
     environments: z
       .record(z.string(), environment)
       .default({ dev: { vault: 'embedded' } })
-      .meta({ description: 'Where this hub lives. When left out: dev, with the embedded server.' }),
+      .meta({ description: "The hub's environments. Default: one environment, dev, that uses the embedded server." }),
     projects: z
       .record(z.string(), project)
       .meta({ description: 'The projects that share the hub, by name (lower case).' }),
   })
   .meta({ title: 'plenum.yaml', description: 'An Airflow hub and its secrets.' })
 
-/** `project-files.ts` puts what a project's own file has in the place of `file`, so this form never has that key. */
+/**
+ * The schema of plenum.yaml after `project-files.ts` has inlined the project files, so projects never have a `file`
+ * key.
+ */
 export const WRITTEN_HUB: z.ZodType<WrittenHub> = hub
 
 const projectFile = z
   .strictObject({
     file: nonEmpty.meta({
       description:
-        "The project's own file, with what would stand here. A relative path begins at the folder of plenum.yaml.",
+        "File that contains the project's declarations. Relative paths are resolved from the folder that contains plenum.yaml.",
       examples: ['projects/trading.yaml'],
     }),
     vault_name: VAULT_NAME,
     allow: ALLOW,
   })
-  .meta({ description: 'A project with a file of its own.' })
+  .meta({ description: 'A project that is declared in a separate file.' })
 
-/** What editors check: plenum.yaml as people write it, and the file of a project. */
+/**
+ * The schemas that editors validate against: `EDITED_HUB` for plenum.yaml as users write it, and `EDITED_PROJECT` for a
+ * project file.
+ */
 export const EDITED_HUB: z.ZodType = hub
   .extend({
     projects: z.record(z.string(), z.union([project, projectFile])).meta(hub.shape.projects.meta() ?? {}),
   })
   .meta(hub.meta() ?? {})
 export const EDITED_PROJECT: z.ZodType = project.omit({ vault_name: true, allow: true }).meta({
-  title: "A project's own file",
+  title: 'Project file',
   description:
-    'What one team brings to the hub. plenum.yaml names this file:  trading: { file: projects/trading.yaml }',
+    "One team's connections, variables and secrets. Refer to this file from plenum.yaml, for example `trading: { file: projects/trading.yaml }`.",
 })
 
 export const VAULT_TARGET: z.ZodType<WrittenVaultTarget> = vaultTarget
 
-/** The kinds of mappings in plenum.yaml. `KNOWN_KEYS` has the keys of each, to suggest the right one. */
+/**
+ * The kinds of mapping in plenum.yaml. `KNOWN_KEYS` lists the valid keys of each kind, for "did you mean" suggestions.
+ */
 export type MappingKind =
   | 'hub'
   | 'airflow'

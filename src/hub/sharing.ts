@@ -1,8 +1,9 @@
 /**
- * Reads `shared` and `share_with` of a connection or variable. Pure.
+ * Parses the `shared` and `share_with` keys of a connection or variable. Pure.
  *
- * A variable may be any mapping, also one with these keys. So they share it only in a hub that has the key `teams`, and
- * only beside one other key that says what its value is.
+ * A variable's value can be any mapping, including one that has these keys. For variables, they are therefore treated
+ * as sharing settings only if plenum.yaml sets `teams` and the mapping has exactly one other key, which specifies the
+ * value.
  */
 import { z } from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
@@ -20,15 +21,18 @@ export function sharingOf(
   findings: Findings,
 ): Sharing {
   if (shared !== undefined && projects !== undefined) {
-    const hint = 'keep shared: true for all projects, or share_with for some'
-    findings.error({ path, on: 'key' }, { code: 'hub-share', text: 'this has both shared and share_with', hint })
+    const hint = 'use `shared: true` to share with all projects, or `share_with` to share with specific ones'
+    findings.error(
+      { path, on: 'key' },
+      { code: 'hub-share', text: 'shared and share_with cannot be used together', hint },
+    )
   }
   if (shared === true) return { sharedWith: 'all' }
   return projects === undefined ? {} : { sharedWith: projects }
 }
 
 interface SharedVariable {
-  /** The variable as it would be written if it were not shared, and where that stands. */
+  /** The variable without its sharing keys. `at` is its path in the document. */
   readonly value: Json
   readonly at: DocPath
   readonly sharing: Sharing
@@ -45,18 +49,22 @@ export function readSharedVariable(raw: Json, path: DocPath, hasTeams: boolean, 
   const isForm = VALUE_KEYS.has(key) && more.length === 0
   const spot = { path, on: 'key' } as const
   if (!hasTeams) {
-    const text = 'this mapping is the value itself, because plenum.yaml has no key teams'
+    const text = "the sharing keys are stored as part of the variable's value, because plenum.yaml does not set `teams`"
     if (isForm)
-      findings.warning(spot, { code: 'hub-share', text, hint: 'write  teams: together , or { literal: … } around it' })
+      findings.warning(spot, {
+        code: 'hub-share',
+        text,
+        hint: 'set `teams: together`, or wrap the mapping in { literal: … }',
+      })
     return plain
   }
   const written = z.object(SHARING).safeParse({ shared, share_with })
   if (!isForm || !written.success) {
-    const text = 'a shared variable is { value: …, shared: true } or { value: …, share_with: [project] }'
+    const text = 'invalid shared variable: expected { value: …, shared: true } or { value: …, share_with: [project] }'
     findings.error(spot, {
       code: 'hub-share',
       text,
-      hint: 'write { literal: … } around it if the mapping is its value',
+      hint: "if the whole mapping is the variable's value, wrap it in { literal: … }",
     })
     return plain
   }

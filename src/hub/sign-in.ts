@@ -1,12 +1,21 @@
-/** What people sign in with: the hub's OIDC role, the policy for one's own password, and how long a session lasts. Pure. */
+/**
+ * Settings for user sign-in: the hub's OIDC role, the policy that lets users change their own password, and session
+ * lifetimes. Pure.
+ */
 import { markedPolicy } from './access.ts'
 import type { Hub } from './hub.ts'
 import { peopleMount, personPolicyPrefix } from './people-policies.ts'
 
-/** A token lasts an hour, and with renewals a working day. It is a service token, because only those can be revoked. */
+/**
+ * Session tokens last one hour and can be renewed for up to eight hours. They are service tokens because batch tokens
+ * cannot be revoked.
+ */
 export const SESSION = { token_ttl: 3600, token_max_ttl: 28_800, token_type: 'service' } as const
 
-/** Where `plenum cluster harden` creates administrators. Not the mount of the hub's people, which the operator may change. */
+/**
+ * The auth mount and policy for the administrators that `plenum cluster harden` creates. The mount is separate from the
+ * one for the hub's users, which the `operator` role can modify.
+ */
 export const ADMINISTRATORS = { mount: 'userpass', policy: 'cluster-admin' } as const
 
 export function oidcRole({ name }: Pick<Hub, 'name'>): string {

@@ -1,8 +1,8 @@
 /**
- * The sections of `plenum status` that `plenum apply` publishes for the web UI, as `{ "json": "…" }` beside the catalogs.
- * Pure, and also runs in the browser.
+ * The format of the `plenum status` sections that `plenum apply` publishes for the web UI. They are stored as `{
+ * "json": "…" }` next to the catalogs. Pure, and also runs in the browser.
  *
- * Invariant: a section is `ok` only if it has no finding, whatever the record claims.
+ * Invariant: a section is `ok` only if it has no findings, regardless of the state in the stored record.
  */
 import { fieldsIn, parseRecord } from '../base/json/record.ts'
 import { catalogFolder } from './catalog-format.ts'
@@ -11,26 +11,26 @@ import { WHOLE_HUB } from './entry-index.ts'
 export const SECTIONS = ['server', 'login', 'entries', 'drift', 'credentials', 'rotations', 'backup'] as const
 export type SectionName = (typeof SECTIONS)[number]
 
-/** The most serious comes first. A `note` needs no action. */
+/** Finding states, most serious first. A `note` needs no action. */
 const STATES = ['problem', 'not-checked', 'note'] as const
 
 export interface StatusFinding {
   readonly state: (typeof STATES)[number]
   readonly message: string
-  /** Names the command that fixes it. */
+  /** How to fix the finding, including the command to run. */
   readonly hint: string | null
 }
 
 export interface StatusSection {
   readonly name: SectionName
   readonly state: StatusFinding['state'] | 'ok'
-  /** What was found to be in order. */
+  /** Describes the checks that passed. */
   readonly summary: string | null
   readonly findings: readonly StatusFinding[]
 }
 
 export interface DatedSection extends StatusSection {
-  /** When it was checked, in Unix ms. */
+  /** When the section was checked, in Unix ms. */
   readonly at: number
 }
 
@@ -43,7 +43,7 @@ export function section(
   return { name, state: findings[0]?.state ?? 'ok', summary, findings }
 }
 
-/** Below the mount. */
+/** Returns the path of the status record, relative to the mount. */
 export function statusPath(hub: string): string {
   return `${catalogFolder(hub)}/${WHOLE_HUB}/status`
 }
@@ -54,7 +54,7 @@ export function statusText(sections: readonly DatedSection[]): string {
   return JSON.stringify({ format: FORMAT, sections })
 }
 
-/** Leaves out a section that is damaged, and all of them if the format is unknown. */
+/** Parses a stored status record and skips malformed sections. Returns an empty list if the format is unknown. */
 export function parseStatus(json: unknown): DatedSection[] {
   const { format, sections } = (typeof json === 'string' ? parseRecord(json) : undefined) ?? {}
   if (format !== FORMAT || !Array.isArray(sections)) return []

@@ -1,11 +1,14 @@
-/** The fields of an entry by their dotted names, in whatever form Vault stores them. */
+/** Extracts an entry's fields by dotted name, regardless of the form in which Vault stores the entry. */
 import { isJsonObject, type JsonObject, parseJsonText } from '../airflow/index.ts'
 import { exactJsonText, type Json, parseExactJson, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { readUri } from './connection-uri.ts'
 import { assembleData, flattenData } from './entry-data.ts'
 import type { DeclaredEntry } from './hub.ts'
 
-/** A connection that is stored as a URI, and an `extra` that is stored as text, are taken apart. */
+/**
+ * Returns the entry's fields by dotted name. A connection stored as a URI and an `extra` stored as a JSON string are
+ * parsed into individual fields.
+ */
 export function fieldsOf(
   { kind, id }: Pick<DeclaredEntry, 'kind' | 'id'>,
   data: Sensitive<JsonObject>,
@@ -21,7 +24,7 @@ export function fieldsOf(
   return flattenData(kind, sensitive(extra === undefined ? record : { ...record, extra }))
 }
 
-/** The JSON object in a text, with its numbers as they are written. */
+/** Parses a string as a JSON object, preserving numbers exactly as written. Returns undefined for anything else. */
 export function objectIn(text: string): JsonObject | undefined {
   return isJsonObject(parseJsonText(text)?.value) ? (parseExactJson(text) as JsonObject) : undefined
 }

@@ -1,48 +1,54 @@
 /**
- * Explains the error codes of the YAML library in Plenum's own words. The library's messages are not used, because they
- * may quote the file.
+ * Maps the YAML library's error codes to Plenum's messages. The library's own messages are not used because they may
+ * quote the file.
  */
 import type { ErrorCode } from 'yaml'
 import type { Complaint } from './messages.ts'
 
 const MESSAGES: Readonly<Record<ErrorCode, Omit<Complaint, 'code'>>> = {
-  ALIAS_PROPS: { text: 'an alias cannot have an anchor or a tag of its own' },
+  ALIAS_PROPS: { text: 'a YAML alias cannot have an anchor or a tag' },
   BAD_ALIAS: {
-    text: 'this alias is not written correctly, or has no anchor above it',
-    hint: 'a text that begins with * needs quotes',
+    text: 'invalid YAML alias, or its anchor is not defined earlier in the file',
+    hint: 'quote strings that start with *',
   },
-  BAD_COLLECTION_TYPE: { text: 'the tag does not fit what follows it' },
-  BAD_DIRECTIVE: { text: 'this line is no YAML directive', hint: 'a text that begins with % needs quotes' },
+  BAD_COLLECTION_TYPE: { text: 'the YAML tag does not match the type of its value' },
+  BAD_DIRECTIVE: { text: 'invalid YAML directive', hint: 'quote strings that start with %' },
   BAD_DQ_ESCAPE: {
-    text: 'this is no escape of a text in double quotes',
+    text: 'invalid escape sequence in a double-quoted string',
     hint: 'use single quotes, or write \\\\ for a backslash',
   },
-  BAD_INDENT: { text: 'this line is indented wrongly', hint: 'keys of one mapping begin in one column' },
-  BAD_PROP_ORDER: { text: 'anchor and tag are in the wrong place' },
-  BAD_SCALAR_START: { text: 'a text cannot begin with this character', hint: 'put it in quotes' },
+  BAD_INDENT: { text: 'incorrect indentation', hint: 'align all keys of a mapping in the same column' },
+  BAD_PROP_ORDER: { text: 'misplaced YAML anchor or tag' },
+  BAD_SCALAR_START: { text: 'an unquoted string cannot start with this character', hint: 'quote the string' },
   BLOCK_AS_IMPLICIT_KEY: {
-    text: 'a mapping begins inside of another one on the same line',
-    hint: 'a text with ": " in it needs quotes',
+    text: 'a nested mapping cannot start on the same line as its parent key',
+    hint: 'quote strings that contain ": "',
   },
   BLOCK_IN_FLOW: { text: 'an indented block cannot be inside { } or [ ]' },
-  DUPLICATE_KEY: { text: 'a key is written twice' },
-  IMPOSSIBLE: { text: 'this cannot be read as YAML' },
-  KEY_OVER_1024_CHARS: { text: 'this key is too long', hint: 'is a quote missing above?' },
-  MISSING_CHAR: { text: 'a character is missing: a comma, a colon, a blank, a closing quote or bracket' },
-  MULTILINE_IMPLICIT_KEY: { text: 'a key cannot go over several lines', hint: 'is a colon or a quote missing above?' },
-  MULTIPLE_ANCHORS: { text: 'a value can have one anchor' },
-  MULTIPLE_DOCS: { text: 'the file has more than one YAML document', hint: 'remove everything from the second --- on' },
-  MULTIPLE_TAGS: { text: 'a value can have one tag' },
-  NON_STRING_KEY: { text: 'a key has to be a text' },
-  RESOURCE_EXHAUSTION: { text: 'this is nested too deeply' },
-  TAB_AS_INDENT: { text: 'a tab cannot indent', hint: 'use spaces' },
+  DUPLICATE_KEY: { text: 'duplicate key' },
+  IMPOSSIBLE: { text: 'invalid YAML' },
+  KEY_OVER_1024_CHARS: { text: 'this key is too long', hint: 'check the lines above for a missing quote' },
+  MISSING_CHAR: { text: 'missing comma, colon, space, closing quote or closing bracket' },
+  MULTILINE_IMPLICIT_KEY: {
+    text: 'a key cannot span multiple lines',
+    hint: 'check the lines above for a missing colon or quote',
+  },
+  MULTIPLE_ANCHORS: { text: 'a value cannot have more than one YAML anchor' },
+  MULTIPLE_DOCS: {
+    text: 'the file has more than one YAML document',
+    hint: 'remove the second --- and everything after it',
+  },
+  MULTIPLE_TAGS: { text: 'a value cannot have more than one YAML tag' },
+  NON_STRING_KEY: { text: 'keys must be strings' },
+  RESOURCE_EXHAUSTION: { text: 'the YAML is nested too deeply' },
+  TAB_AS_INDENT: { text: 'tabs cannot be used for indentation', hint: 'indent with spaces' },
   TAG_RESOLVE_FAILED: {
-    text: 'this tag is not known, or its value does not fit it',
-    hint: 'a text that begins with ! needs quotes',
+    text: 'unknown YAML tag, or invalid value for the tag',
+    hint: 'quote strings that start with !',
   },
   UNEXPECTED_TOKEN: {
-    text: 'this is not expected here',
-    hint: 'is something missing above, or does a text need quotes?',
+    text: 'unexpected token',
+    hint: 'check for a missing character in the lines above, or a string that needs quotes',
   },
 }
 

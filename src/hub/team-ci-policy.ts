@@ -1,9 +1,10 @@
 /**
- * The rights of one team's pipeline where teams are apart.
+ * The permissions of a team's CI pipeline when teams are isolated.
  *
- * It writes no policy and no role, not even its own: it could open the folders of others to its workers. Outside of its
- * folders it writes only the copies of what it shares, each by its whole path, so that it cannot plant an id for others.
- * It reads no original of another team, because Vault cannot limit a right to the versions since an entry was shared.
+ * The pipeline cannot write any policy or role, not even its own, because it could then give its workers access to
+ * other teams' folders. Outside its own folders, it can only write the copies of the entries that it shares. Each copy
+ * is granted by exact path, so the pipeline cannot inject new ids for other teams. It cannot read the original of
+ * another team's shared entry, because Vault cannot restrict access to the versions written since the entry was shared.
  */
 import {
   CI_ON_ENTRIES,
@@ -19,7 +20,7 @@ import type { Hub } from './hub.ts'
 import { foldersOfProject, objectPath, SHARED, vaultNameOf } from './layout.ts'
 import type { PolicyRule } from './policy-text.ts'
 
-/** The life of a secret-id with which a pipeline verifies its team's roles. */
+/** The TTL of the secret IDs that a pipeline uses to verify its team's roles. */
 export const BORROWED_FOR = '60s'
 
 const SHARED_SOURCE = 'a value is copied from this shared copy'
@@ -27,9 +28,9 @@ const SHARED_SOURCE = 'a value is copied from this shared copy'
 interface TeamRoles {
   /** The name of the pipeline's role. */
   readonly own: string
-  /** The names of the roles of its workers and services. */
+  /** The role names of the team's workers and services. */
   readonly readers: readonly string[]
-  /** The auth methods, besides AppRole, that have roles of this hub. */
+  /** The mounts of the auth methods, other than AppRole, in which this hub has roles. */
   readonly mounts: readonly string[]
 }
 
@@ -69,7 +70,10 @@ export function teamCiRules(hub: Hub, project: string, { own, readers, mounts }:
   ]
 }
 
-/** The entries of other teams that a project copies values from: the path of each, and of the project's copy of it. */
+/**
+ * Finds the other teams' entries that a project copies values from. Maps the path of each original to the path of the
+ * shared copy that the project can read.
+ */
 export function sharedSources(hub: Hub, project: string): Map<string, string> {
   if (hub.teams !== 'apart') return new Map()
   const sources = new Set(
@@ -90,8 +94,9 @@ export function sharedSources(hub: Hub, project: string): Map<string, string> {
 }
 
 /**
- * A team's policy without its rights on the shared entries that it copies from. Earlier releases gave these on the
- * original, and a team's pipeline keeps working with that until the whole hub is applied.
+ * Removes from a team's policy the rules for the shared entries that the team copies from. Earlier releases granted
+ * access to the originals instead of the shared copies, and the team's pipeline keeps working with such a policy until
+ * the whole hub is applied.
  */
 export function withoutSharedSources({ vault }: Hub, text: string): { rest: string; hasOriginals: boolean } {
   const blocks = text.trimEnd().split('\n\n')
@@ -103,7 +108,7 @@ export function withoutSharedSources({ vault }: Hub, text: string): { rest: stri
   return { rest: `${rest.join('\n\n')}\n`, hasOriginals: blocks.some(isOnOriginal) }
 }
 
-/** The paths that this policy of a team's pipeline opens as the team's copies. */
+/** Returns the paths of the shared copies that a team's pipeline policy grants access to. */
 export function grantedCopies({ vault }: Hub, policy: string): ReadonlySet<string> {
   const start = `path "${vault.mount}/delete/`
   return new Set(

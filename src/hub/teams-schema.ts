@@ -1,4 +1,4 @@
-/** The parts of the schema that keep teams apart. */
+/** The parts of the plenum.yaml schema that configure team isolation. */
 import { z } from 'zod'
 import type { AllowList } from './hub.ts'
 import type { WrittenHub } from './written.ts'
@@ -8,12 +8,12 @@ export const TEAMS: z.ZodOptional<z.ZodType<WrittenHub['teams']>> = z
   .optional()
   .meta({
     description:
-      'together (when left out): every task reads every connection and variable. apart: the tasks of a project read its own and the shared ones. moving: both work, for the time in which Airflow gets its new settings.',
+      "Team isolation. `together` (default): every task can read every connection and variable. `apart`: a project's tasks can read only its own entries and shared ones. `moving`: both layouts work, so that Airflow can be switched to its new settings.",
   })
 
 export const VAULT_NAME: z.ZodOptional<z.ZodString> = z.string().min(1).optional().meta({
   description:
-    "The name of the project's folders, roles and credentials. Give a renamed project its old name here, and it keeps all of them.",
+    "Name used for the project's folders, roles and credentials. After renaming a project, set this to the old name to keep using them.",
 })
 
 const patterns = (description: string, example: string): z.ZodDefault<z.ZodArray<z.ZodString>> =>
@@ -24,26 +24,29 @@ const patterns = (description: string, example: string): z.ZodDefault<z.ZodArray
 
 const allow = z.strictObject({
   env: patterns('Names of environment variables. * matches any characters.', 'TRADING_*'),
-  files: patterns('Files and folders. A relative path begins at the folder of plenum.yaml.', 'keys/trading'),
-  vault: patterns("Paths and folders below the mount, outside of the hub's folders.", 'company/trading'),
+  files: patterns(
+    'Files and folders. Relative paths are resolved from the folder that contains plenum.yaml.',
+    'keys/trading',
+  ),
+  vault: patterns("Vault paths and folders, relative to the mount and outside the hub's folders.", 'company/trading'),
 })
 
 export const ALLOW_KEYS: readonly string[] = Object.keys(allow.shape)
 
 export const ALLOW: z.ZodOptional<z.ZodType<AllowList>> = allow.optional().meta({
-  description: "The variables, files and Vault paths that the project's references may name. Nothing else is read.",
+  description:
+    "The environment variables, files and Vault paths that the project's references may read. All others are denied.",
 })
 
 export const SHARING: {
   readonly shared: z.ZodOptional<z.ZodBoolean>
   readonly share_with: z.ZodOptional<z.ZodArray<z.ZodString>>
 } = {
-  shared: z
-    .boolean()
-    .optional()
-    .meta({ description: 'With teams apart: the tasks of every project and the API server may read it.' }),
+  shared: z.boolean().optional().meta({
+    description: "Lets every project's tasks and the API server read this entry. For use with `teams: apart`.",
+  }),
   share_with: z
     .array(z.string().min(1))
     .optional()
-    .meta({ description: 'With teams apart: the other projects whose tasks may read it.' }),
+    .meta({ description: 'Other projects whose tasks may read this entry. For use with `teams: apart`.' }),
 }

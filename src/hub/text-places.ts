@@ -1,6 +1,6 @@
 /**
- * The places of plenum.yaml that take a text and never a number. There, `login: 12345` and `version: 3.10` are kept as
- * they are written, with or without quotes. Pure.
+ * The keys in plenum.yaml whose values are always strings, never numbers. Values such as `login: 12345` and `version:
+ * 3.10` are preserved exactly as written, with or without quotes. Pure.
  */
 import type { DocPath } from './messages.ts'
 

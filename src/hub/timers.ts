@@ -1,11 +1,11 @@
-/** The roles of what runs with nobody there. They are no part of a plan. */
+/** The roles for unattended jobs. These roles are not part of a plan. */
 import { namePrefix } from './access-policies.ts'
 import type { Hub } from './hub.ts'
 
-/** Their short names, which are also those of their folders of credentials. */
+/** The short names of the roles for unattended jobs, also used as the names of their credential folders. */
 export const TIMER = { backup: 'backup', renew: 'renew', monitor: 'monitor', rotate: 'rotate' } as const
 
-/** The name of a timer's AppRole and of its policy. */
+/** Returns the name shared by a timer's AppRole and its policy. */
 export function timerRoleName(hub: Pick<Hub, 'name'>, timer: keyof typeof TIMER): string {
   return `${namePrefix(hub)}${timer}`
 }

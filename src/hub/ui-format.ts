@@ -1,4 +1,6 @@
-/** What the web page is told about a hub before anybody has signed in: `/ui/hub.json`. The browser imports this file too. */
+/**
+ * The format of `/ui/hub.json`, which describes a hub to the web UI before sign-in. The browser imports this file too.
+ */
 import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { StatusSection } from './status-format.ts'
 
@@ -6,26 +8,29 @@ export interface UiHub {
   readonly hub: string
   /** The mount of the KV engine. */
   readonly mount: string
-  /** The environment whose Vault answers at `/v1/`. */
+  /** The environment whose Vault is served at `/v1/`. */
   readonly environment: string
   readonly environments: readonly UiEnvironment[]
-  /** IDs of sessions that were signed out although their token stays valid. Only a local `plenum ui` has them. */
+  /** IDs of signed-out sessions whose token is still valid. Only set by a local `plenum ui`. */
   readonly signedOut?: readonly string[] | undefined
-  /** The hub's own userpass method, below `auth/`. */
+  /** The mount of the hub's userpass auth method, under `auth/`. */
   readonly userpass: string
   readonly oidcRole: string
-  /** From plenum.yaml, because a team can write anything into its catalog. A copy saved by an earlier release lacks it. */
+  /**
+   * The hub's layout in Vault. It comes from plenum.yaml because catalogs, which teams can write, are not trusted.
+   * Missing if an earlier release saved this file.
+   */
   readonly layout?: UiLayout
   /**
-   * Where `POST /local/<env>/<action>` answers. Origins and not a boolean, because a copy of this file may be saved for
-   * another web server.
+   * The origins that serve `POST /local/<env>/<action>`. This is a list of origins instead of a boolean because a saved
+   * copy of this file may be served by another web server.
    */
   readonly localOrigins?: readonly string[]
-  /** A local `plenum ui` has just started, and is still publishing the indexes of embedded environments. */
+  /** Set while a local `plenum ui` that has just started is still publishing the indexes of embedded environments. */
   readonly isPublishing?: true
 }
 
-/** The request and the response of each action of a local `plenum ui`. */
+/** The request and response types of each action that a local `plenum ui` supports. */
 export interface LocalActions {
   readonly test: { readonly request: { readonly path: string }; readonly response: UiTestResult }
   readonly status: { readonly request: { readonly readsValues: boolean }; readonly response: readonly StatusSection[] }
@@ -35,23 +40,23 @@ export interface LocalActions {
 
 export type DeclaredProject = Pick<Catalog, 'project' | 'entries'>
 
-/** In one request, so that it stays below the limit for a body. */
+/** The maximum number of declarations per request, chosen to stay under the body size limit. */
 export const MAX_DECLARATIONS = 20
 
 export interface DeclarationRequest {
-  /** `restore` declares again only what a removal on this machine took out. */
+  /** `restore` only works for declarations that were previously removed on this machine. */
   readonly change: 'add' | 'remove' | 'restore'
   readonly entries: readonly (Pick<CatalogEntry, 'kind' | 'id'> & { readonly project: string })[]
   readonly isDryRun: boolean
 }
 
 export interface DeclarationResponse {
-  /** The files that are edited. Empty if they need no change. */
+  /** The edited files. Empty if no change is needed. */
   readonly files: readonly string[]
   readonly notes: readonly string[]
 }
 
-/** The part of a result of `plenum test` that the web UI shows. */
+/** The fields of a `plenum test` result that the web UI shows. */
 export interface UiTestResult {
   readonly status: 'ok' | 'failed' | 'unverified' | 'untested'
   readonly method: 'airflow' | 'builtin' | 'reachability' | 'none'
@@ -62,25 +67,32 @@ export interface UiTestResult {
   readonly differs: readonly string[]
 }
 
-/** Answers at `/env/<name>/v1/`. */
+/** An environment whose Vault is served at `/env/<name>/v1/`. */
 export interface UiEnvironment {
   readonly name: string
-  /** Only shown. It is `embedded` for a server that does not run. */
+  /** The Vault address, for display only. `embedded` if the embedded server is not running. */
   readonly address: string
-  /** Identifies the Vault of this hub and environment across restarts. A copy saved by an earlier release lacks it. */
+  /**
+   * Identifies the Vault of this hub and environment across restarts. Missing if an earlier release saved this file.
+   */
   readonly id?: string
-  /** A copy saved by an earlier release lacks it. */
+  /** Missing if an earlier release saved this file. */
   readonly kind?: 'embedded' | 'remote' | 'confined'
-  /** Set by a local `plenum ui` for an embedded environment. `none`: it was never started. */
+  /**
+   * Whether an embedded environment has a data store (`none` if it was never started). Only set by a local `plenum ui`.
+   */
   readonly store?: 'exists' | 'none' | undefined
 }
 
-/** Carries `UiEnvironment.id`, so that a tab that outlives its `plenum ui` sends no token to the next one's Vault. */
+/**
+ * The header that carries `UiEnvironment.id`. It prevents a browser tab left over from an earlier `plenum ui` from
+ * sending its token to a different Vault.
+ */
 export const VAULT_ID_HEADER = 'x-plenum-vault'
 
 export interface UiLayout {
   readonly vault: Catalog['vault']
   readonly teams: Catalog['teams']
-  /** The projects whose name in Vault is another one. The names of the rest are not told before sign-in. */
+  /** The projects that use a different name in Vault. Other project names are not disclosed before sign-in. */
   readonly renamed: readonly Pick<Catalog, 'project' | 'vaultName'>[]
 }

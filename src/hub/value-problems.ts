@@ -19,7 +19,7 @@ type Subject = Pick<DeclaredEntry, 'kind' | 'id' | 'isFernetKey'>
 
 export interface ValueProblem extends Pick<FormatProblem, 'severity' | 'hint'> {
   readonly field: string
-  /** Begins with the name of the field, and has no part of the value. */
+  /** The message. It starts with the field name and never includes any part of the value. */
   readonly text: string
 }
 
@@ -31,8 +31,8 @@ export function problemsOfData(entry: Subject, data: Sensitive<JsonObject>): Val
 }
 
 /**
- * The problems of the fields in `names` alone, so that one malformed field does not block a change to another.
- * `undefined` stands for a field whose value is not known.
+ * Returns problems only for the fields in `names`, so that one malformed field does not block a change to another. In
+ * `fields`, `undefined` means that the value is unknown.
  */
 export function problemsOfFields(
   entry: Subject,
@@ -46,7 +46,10 @@ export function problemsOfFields(
   )
 }
 
-/** The problems of the values that the files give, or else of the `answers` to its prompts. */
+/**
+ * Returns the problems in the values resolved from the files. If `answers` is passed, checks the answers to the entry's
+ * prompts instead.
+ */
 export function problemsOfResolved(
   { entry, fields }: ResolvedEntry,
   answers?: ReadonlyMap<string, Sensitive<string>>,
@@ -57,21 +60,24 @@ export function problemsOfResolved(
   return problemsOfFields(entry, new Map(values), answers && [...answers.keys()])
 }
 
-/** This is only a note, because a provider that Plenum does not know may have the type. */
+/**
+ * Returns a note if a connection type looks like a misspelling of a known type. This is not an error, because the type
+ * may come from a provider that Plenum does not recognize.
+ */
 export function misspeltType(type: string): string[] {
   const known = [...CONNECTION_TYPES, ...OTHER_CONNECTION_TYPES]
   const [near] = known.includes(type) ? [] : nearIds(type, known)
-  return near === undefined ? [] : [`Plenum does not know this type: did you mean ${near.id}?`]
+  return near === undefined ? [] : [`unrecognized connection type: did you mean ${near.id}?`]
 }
 
 export const FERNET_KEY_WARNINGS: readonly string[] = [
-  "this replaces Airflow's Fernet key: whatever a removed key still encrypts in Airflow's database becomes unreadable",
-  'to rotate it without losing data: set NEW,OLD (both keys), restart Airflow, run `airflow rotate-fernet-key`, then set NEW alone',
+  "this replaces Airflow's Fernet key: any data in Airflow's database that is still encrypted with a removed key becomes unreadable",
+  'to rotate the key without losing data, set it to NEW,OLD (both keys), restart Airflow, run `airflow rotate-fernet-key`, then set it to NEW',
 ]
 
 function formatProblems({ kind, id, isFernetKey }: Subject, data: Sensitive<JsonObject>): FormatProblem[] {
   if (kind === 'connection') {
-    // A connection that Airflow cannot read at all is reported as lost.
+    // A connection that Airflow cannot parse at all is reported elsewhere, as lost.
     const reading = readStoredConnection(id, data, 'constructor')
     return reading.kind === 'connection' ? connectionProblems(reading.connection) : []
   }

@@ -1,4 +1,4 @@
-/** Says where the value of a declared field comes from, in this checkout and this process. */
+/** Describes where a declared field gets its value, given the current checkout and process environment. */
 import { basename, relative } from 'node:path'
 import { URI_FIELD } from './connection-uri.ts'
 import type { DeclaredEntry } from './hub.ts'
@@ -6,10 +6,12 @@ import { describeReference, formatPosition } from './messages.ts'
 import { isOverridden } from './override-merge.ts'
 import { layersOf, type ResolveOptions, type ValueSource } from './resolve.ts'
 
-/** Samples are made to be copied, and hold no secrets. */
+/** Matches the names of sample files, which are meant to be copied and contain no secrets. */
 export const SAMPLE: RegExp = /(?:^|[-_.])(?:example|sample|template|dist)(?:$|[-_.])/
 
-/** Stricter for the file of a `file` reference, so that `example.com.key` is not taken for one. */
+/**
+ * A stricter version of `SAMPLE` for `file` references, so that `example.com.key` is not mistaken for a sample file.
+ */
 const SAMPLE_EXTENSION = /\.(?:example|sample|template|dist)(?:\.(?:json|pem|txt|key))?$/
 
 export function isSampleFile(path: string): boolean {

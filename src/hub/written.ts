@@ -1,6 +1,6 @@
 /**
- * The types of plenum.yaml as people write it, for data whose structure `schema.ts` has checked. `normalise.ts` turns
- * them into a `Hub`; nothing after it reads them.
+ * The types of plenum.yaml as users write it, after `schema.ts` has validated its structure. `normalise.ts` converts
+ * them to a `Hub`, and no later step uses them.
  */
 import type { AgentRule } from './agent-schema.ts'
 import type { AllowList, Hub, Pipeline } from './hub.ts'
@@ -41,10 +41,13 @@ export interface WrittenConnection extends WrittenSharing {
   readonly extra?: Readonly<Record<string, Json>> | undefined
 }
 
-/** References by field, and perhaps `rotate`; or `external` alone. */
+/** A service secret: either a reference for each field with an optional `rotate`, or only `external`. */
 export type WrittenSecret = Readonly<Record<string, Json>>
 
-/** The values of `extra` and of variables are references or literals of any shape: `readValue` tells them apart. */
+/**
+ * A project as written in plenum.yaml. Variables and `extra` values can be references or literals of any shape, which
+ * `readValue` distinguishes.
+ */
 export interface WrittenProject {
   readonly owner?: string | undefined
   readonly vault_name?: string | undefined
@@ -54,7 +57,7 @@ export interface WrittenProject {
   readonly secrets?: Readonly<Record<string, WrittenSecret>> | undefined
 }
 
-/** A credential that Plenum has to read before it can reach Vault. */
+/** A credential that Plenum must read before it can connect to Vault. */
 export type WrittenCredential = string | { readonly env: string } | WrittenFile
 
 export interface WrittenAuth {
@@ -64,7 +67,6 @@ export interface WrittenAuth {
     | undefined
 }
 
-/** One text, or a list of them. */
 export type WrittenTexts = string | readonly string[]
 
 export interface WrittenPlatformLogin {
@@ -111,7 +113,7 @@ export interface WrittenEnvironment {
   readonly containers?: boolean | undefined
   readonly agent?: AgentRule | undefined
   readonly env_files?: readonly string[] | undefined
-  /** `overrides.ts` checks them. */
+  /** Validated by `overrides.ts`. */
   readonly overrides?: unknown
 }
 

@@ -1,8 +1,8 @@
 /**
- * Replaces, adds, removes or renames one key of a YAML text, and leaves every other byte as it is. Pure.
+ * Replaces, adds, removes or renames one key in a YAML document without changing any other byte. Pure.
  *
- * Invariant: the new text is parsed again, and has to mean the old data with this one change. So a value that an alias
- * repeats elsewhere is refused, and not changed in two places.
+ * Invariant: the result is parsed again and must equal the old data with only the requested change. An edit to a value
+ * that an alias reuses is therefore rejected, because it would change both locations.
  */
 import { isCollection, isMap, isPair, isScalar, type Node, type Pair, type YAMLMap } from 'yaml'
 import { isSameJson, type Json } from '../base/sensitive/index.ts'
@@ -21,14 +21,21 @@ export function writtenAt(text: string, keys: Keys): Json | undefined {
   return valueAt(plainOf(parseText(text)), keys)
 }
 
-/** `undefined` removes the key. A mapping that loses its last key becomes `{}`. @throws {NotEditable} */
+/**
+ * Sets the value at `keys`, or removes the key if `value` is undefined. A mapping that loses its last key becomes `{}`.
+ * @throws {NotEditable}
+ */
 export function setValue(text: string, keys: Keys, value: Json | undefined): string {
   const parsed = parseText(text)
   const expected = withValue(plainOf(parsed), keys, value)
   return checked(setUnchecked(parsed, keys, value), expected)
 }
 
-/** For a value that aliases are meant to repeat. The caller checks what the new text means. @throws {NotEditable} */
+/**
+ * Like `setValue`, but does not verify the result, so the caller must. Use it when aliases are meant to pick up the new
+ * value.
+ * @throws {NotEditable}
+ */
 export function setUnchecked(parsed: ParsedText, keys: Keys, value: Json | undefined): string {
   const { text } = parsed
   const place = find(parsed, keys)
@@ -47,7 +54,7 @@ export function renameKey(text: string, keys: Keys, name: string): string {
   return checked(splice(text, startOf(key), endOf(text, key), quotedLike(key, name) ?? quotedKey(name)), expected)
 }
 
-const ALIASED = 'an anchor, an alias or its layout ties this place to others'
+const ALIASED = 'the edit would affect other values because of a YAML anchor, an alias or the formatting'
 
 interface YamlPosition {
   readonly map: YAMLMap
@@ -88,7 +95,7 @@ function removed(text: string, { map, item, above }: YamlPosition): string {
   const hasOwnLine = text.slice(lineStart, start).trim() === '' && /^[ \t]*[\r\n]/.test(text.slice(end + comma.length))
   const before = text.slice(0, start).trimEnd()
   const previous = map.items[map.items.indexOf(item) - 1]
-  // The last key takes the comma before it along, unless a comment stands between them.
+  // When removing the last key, also remove the preceding comma, unless there is a comment between them.
   if (comma === '' && previous !== undefined && before.slice(endOf(text, previous)).trim() === ',')
     return splice(text, before.length - 1, end, '')
   if (isAlone && before.endsWith('{')) return before + text.slice(end + comma.length).replace(/^\s*\}/, '}')
@@ -124,7 +131,10 @@ function plainOf(parsed: ParsedText): Json {
   return plain
 }
 
-/** Behind the last character that is no blank. Comments below a block do not belong to it. */
+/**
+ * Returns the offset just after the node's last non-whitespace character. Comments below a block are not part of the
+ * node.
+ */
 export function endOf(text: string, node: unknown): number {
   if (isPair(node)) return endOf(text, node.value ?? node.key)
   if (isCollection(node) && node.flow !== true) return endOf(text, node.items.at(-1))

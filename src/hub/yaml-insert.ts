@@ -1,13 +1,13 @@
 /**
- * Adds keys to the mappings of a YAML text without touching anything else in it: comments, blank lines, order, quotes,
- * styles, line ends and the end of the file stay as they are.
+ * Adds keys to the mappings of a YAML document without changing anything else. Comments, blank lines, key order,
+ * quotes, styles, line endings and the end of the file are preserved.
  *
- * Additions are inserted into the text at positions that the parser gives; the text is never printed anew. Only an
- * empty `{}` (or `null`) that has to become a block is removed, and a mapping in braces may be broken over more lines
- * when it gets longer.
+ * New keys are inserted at positions reported by the parser, and the document is never re-serialized. There are two
+ * exceptions: an empty `{}` (or `null`) is removed if it must become a block, and a flow mapping may be wrapped onto
+ * more lines if it gets too long.
  *
- * What cannot be edited in this way (an alias, odd layouts) is either refused here, or noticed by the caller, who
- * parses the text again: see `declare.ts`.
+ * A document that cannot be edited this way (because of an alias or an unusual layout) is either rejected here or
+ * caught when the caller parses the result again (see `declare.ts`).
  */
 import { isAlias, isMap, isScalar, type LineCounter, type Node, type Pair, type YAMLMap } from 'yaml'
 import { keyText } from './node-index.ts'
@@ -15,10 +15,10 @@ import { quotedKey } from './yaml-quote.ts'
 import { parseText } from './document.ts'
 import { appendLine, lineEndOf, splice } from '../base/text/edit.ts'
 
-/** The keys to add. A text is the value exactly as it is to be written. */
+/** A tree of keys to add. String values are YAML source and are inserted verbatim. */
 export type Branch = ReadonlyMap<string, Branch | string>
 
-/** Thrown when the place where keys should go cannot take any. */
+/** Thrown when a file cannot be edited safely at the requested location. */
 export class NotEditable extends Error {
   override readonly name = 'NotEditable'
 }
@@ -34,7 +34,7 @@ interface Splice {
   readonly text: string
 }
 
-/** Lines get no longer than this when keys are added to a mapping in braces. */
+/** The maximum line length when adding keys to a flow mapping. */
 const WIDEST_LINE = 120
 
 class Inserter {
@@ -43,7 +43,7 @@ class Inserter {
   readonly #root: Node | null
   readonly #lines: LineCounter
   readonly #splices: Splice[] = []
-  /** Columns from one level to the next. */
+  /** The indentation width, in columns. */
   #step = 2
 
   constructor(text: string) {
@@ -51,27 +51,30 @@ class Inserter {
     this.#eol = lineEndOf(text)
     const { document, lines } = parseText(text)
     this.#lines = lines
-    if (document.errors.length > 0) throw new NotEditable('it is not YAML that can be read')
+    if (document.errors.length > 0) throw new NotEditable('the file is not valid YAML')
     this.#root = document.contents
   }
 
   insert(branch: Branch): string {
     if (this.#root === null) return this.#intoNothing(branch)
-    if (!isMap(this.#root)) throw new NotEditable('it is no mapping')
+    if (!isMap(this.#root)) throw new NotEditable('the top level of the file is not a mapping')
     this.#step = this.#stepOf(this.#root)
     this.#edit(this.#root, branch)
-    // Splices are made from the end, so that earlier positions stay right. At one place they keep their order.
+    // Apply the splices from the end so that earlier offsets stay valid. Splices at the same offset keep their order.
     const ordered = this.#splices.map((one, index) => ({ ...one, index }))
     ordered.sort((a, b) => b.from - a.from || b.index - a.index)
     return ordered.reduce((text, { from, to, text: added }) => splice(text, from, to, added), this.#text)
   }
 
-  /** For a text without anything but comments: the keys come below them. */
+  /** Appends the keys to a document that is empty or contains only comments. */
   #intoNothing(branch: Branch): string {
     return appendLine(this.#text, this.#blockLines(branch, 0).slice(this.#eol.length))
   }
 
-  /** Adds keys inside of the existing ones first, so that they end up before the new keys of this mapping. */
+  /**
+   * Adds `branch` to a mapping. Existing keys are extended first, so that their new children end up before the
+   * mapping's new keys.
+   */
   #edit(map: YAMLMap, branch: Branch): void {
     const pairs = new Map((map.items as Pair<Node, Node | null>[]).map((pair) => [keyText(pair.key), pair] as const))
     const missing = new Map([...branch].filter(([key]) => !pairs.has(key)))
@@ -86,11 +89,11 @@ class Inserter {
 
   #below(map: YAMLMap, pair: Pair<Node, Node | null>, branch: Branch): void {
     const { key, value } = pair
-    if (isAlias(value)) throw new NotEditable(`${keyText(key) ?? 'a key'} is an alias`)
+    if (isAlias(value)) throw new NotEditable(`${keyText(key) ?? 'a key'} is a YAML alias`)
     const isEmpty = isNull(value) || (isMap(value) && value.items.length === 0 && this.#isPlainBraces(value))
     if (isEmpty && !isBraced(map)) this.#intoEmpty(map, pair, branch)
     else if (isMap(value)) this.#edit(value, branch)
-    else throw new NotEditable(`${keyText(key) ?? 'a key'} is no mapping`)
+    else throw new NotEditable(`${keyText(key) ?? 'a key'} is not a mapping`)
   }
 
   #intoBlock(map: YAMLMap, added: Branch): void {
@@ -100,7 +103,10 @@ class Inserter {
     this.#splice(this.#lineEndAfter(this.#endOf(map)), blocks.join(''))
   }
 
-  /** `key:`, `key: {}` and `key: null` become `key:` with lines below. What is on the line behind them stays. */
+  /**
+   * Turns `key:`, `key: {}` or `key: null` into `key:` followed by an indented block. The rest of the line is
+   * preserved.
+   */
   #intoEmpty(map: YAMLMap, { key, value }: Pair<Node, Node | null>, branch: Branch): void {
     const column = this.#columnAt(startOf(map)) + this.#step
     const [from, to] = value?.range ?? [0, 0]
@@ -148,7 +154,7 @@ class Inserter {
     this.#splices.push({ from: at, to: at, text })
   }
 
-  /** Where the mapping ends. Comments and blank lines behind it do not belong to it. */
+  /** Returns the offset at which a node ends, excluding trailing comments and blank lines. */
   #endOf(node: Node | null): number {
     if (isMap(node) && !isBraced(node)) {
       const last = (node.items as Pair<Node, Node | null>[]).at(-1)
@@ -162,7 +168,10 @@ class Inserter {
     return isAbsent ? (key.range?.[1] ?? 0) : this.#endOf(value)
   }
 
-  /** The offset of the next line break. For a block text, which ends behind its line break, it is that one. */
+  /**
+   * Returns the offset of the next line break. A block scalar includes its final line break, so if `offset` directly
+   * follows a line break, that one is returned.
+   */
   #lineEndAfter(offset: number): number {
     const next = this.#text[offset - 1] === '\n' ? offset - 1 : this.#text.indexOf('\n', offset)
     if (next === -1) return this.#text.length
@@ -179,8 +188,8 @@ class Inserter {
   }
 
   /**
-   * The indent of new keys: that of the mapping's own keys where they stand below each other, else one step in from its
-   * line.
+   * Returns the indentation for new keys in a flow mapping. It matches the existing keys if they are on their own
+   * lines, and is otherwise one level deeper than the line on which the mapping starts.
    */
   #indentInside(map: YAMLMap, isOneLine: boolean): number {
     const last = (map.items as Pair<Node>[]).at(-1)
@@ -191,7 +200,7 @@ class Inserter {
     return own + this.#step
   }
 
-  /** Whether its last two keys have a blank line between them. */
+  /** Checks whether the mapping's last two keys are separated by a blank line. */
   #hasGaps(map: YAMLMap): boolean {
     const [before, last] = (map.items as Pair<Node, Node | null>[]).slice(-2)
     if (before === undefined || last === undefined) return false
@@ -207,7 +216,7 @@ class Inserter {
     return 2
   }
 
-  /** `{}`, with nothing but blanks in it. */
+  /** Checks whether the mapping is written as `{}` (spaces allowed), with no anchor or tag. */
   #isPlainBraces(map: YAMLMap): boolean {
     const [start = 0, end = 0] = map.range ?? []
     return map.anchor === undefined && map.tag === undefined && /^\{[ \t]*\}$/.test(this.#text.slice(start, end))
@@ -220,7 +229,7 @@ class Inserter {
     return isScalar(key) && key.type === 'QUOTE_DOUBLE'
   }
 
-  /** Where a comma stands behind the last key. Commas in comments do not count. */
+  /** Returns the offset of the first comma in the range, ignoring commas in comments. */
   #commaBetween(from: number, to: number): number | undefined {
     const text = this.#text.slice(from, to).replaceAll(/#[^\n]*/g, (comment) => ' '.repeat(comment.length))
     const at = text.indexOf(',')

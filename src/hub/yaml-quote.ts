@@ -1,6 +1,6 @@
 /**
- * Writes texts as YAML keys and values, in quotes where some YAML reader could take them for something else: YAML 1.1
- * has more words for true, false and null than 1.2, and more forms of numbers.
+ * Formats strings as YAML keys and values, quoting any that a YAML parser could read as another type. This includes
+ * YAML 1.1, which has more spellings of booleans, null and numbers than YAML 1.2.
  */
 
 const PLAIN_KEY = /^[A-Za-z_][A-Za-z0-9_./-]*$/

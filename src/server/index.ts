@@ -1,11 +1,11 @@
 /**
- * The embedded Vault-compatible server: one process, one encrypted store, the Vault HTTP API.
+ * The embedded Vault-compatible server: a single process that serves the Vault HTTP API from one encrypted store.
  *
- * `core/` is the one place that knows all other folders; `http/` only translates; engines and auth methods see a storage
- * of their own and nothing else. A request is traced file by file in ARCHITECTURE.md.
+ * Only `core/` depends on all the other folders. `http/` only translates requests and responses, and each engine and
+ * auth method sees only its own storage. ARCHITECTURE.md traces a request file by file.
  *
- * It binds to loopback and speaks plain HTTP unless told otherwise. Not here: replication, several nodes: a real
- * cluster is configured by Plenum, never replaced by it.
+ * By default the server binds to loopback and serves plain HTTP. It has no replication or clustering: Plenum configures
+ * a real Vault cluster and does not replace one.
  */
 import { type AuditPlace, createCore, type Core, type LoggersPort, type Report, systemLeaseTtl } from './core/index.ts'
 import {
@@ -24,71 +24,80 @@ import { LOCKOUT_SCOPES, userLockoutOfType, type UserLockoutSettings } from './l
 import { createMemoryStorage, openLmdbStorage, type PhysicalStorage, type StoredEntry } from './storage/index.ts'
 
 export interface ServerOptions {
-  /** `memory` forgets everything when the process ends; `content` is what it begins with, of `readStored`. */
+  /**
+   * The storage backend. `memory` loses all data when the process exits, and its `content` is the initial data, as
+   * returned by `readStored`.
+   */
   readonly storage:
     | { readonly kind: 'memory'; readonly content?: readonly StoredEntry[] | undefined }
     | { readonly kind: 'lmdb'; readonly folder: string }
-  /** Plain HTTP on 127.0.0.1; 0 picks a free one. Default: `listeners` alone. */
+  /** A port for plain HTTP on 127.0.0.1. Use 0 to pick a free port. If omitted, only `listeners` are opened. */
   readonly port?: number | undefined
   readonly listeners?: readonly Listener[] | undefined
-  /** Absolute folders in which audit files may lie. Default: none. */
+  /** Absolute paths of the folders in which audit files are allowed. Default: none. */
   readonly auditFolders?: readonly string[] | undefined
-  /** Whether who fails to log in too often is locked out for a while. Default: yes. */
+  /** Whether users are temporarily locked out after too many failed logins. Default: true. */
   readonly userLockout?: boolean | undefined
-  /** After how many failures, and for how long. Default: Vault's, five and 15 minutes. */
+  /** The lockout threshold and duration. Default: five failures and 15 minutes, as in Vault. */
   readonly userLockoutSettings?: UserLockoutSettings | undefined
-  /** What audit devices may use of this process; the store's folder is never part of it. */
+  /** The resources of this process that audit devices may use. The store's folder is always excluded. */
   readonly auditPlace?: Omit<AuditPlace, 'keepOut'> | undefined
-  /** In seconds. Default: Vault's, 768 h each; a shorter maximum alone is the default as well. */
+  /**
+   * The default and maximum lease TTL, in seconds. Both default to 768 hours, as in Vault. If only a shorter maximum is
+   * set, it also becomes the default.
+   */
   readonly leaseTtl?: { readonly default?: number | undefined; readonly max?: number | undefined } | undefined
-  /** Where whoever starts it keeps the number of its process, for `sys/config/state/sanitized`. Default: nowhere. */
+  /** The path of the caller's PID file, as reported by `sys/config/state/sanitized`. Default: none. */
   readonly pidFile?: string | undefined
   /**
-   * Work on the core before anyone can connect: initialising and unsealing it, and requests of this process. When it
-   * fails, nothing listens.
+   * Runs before the listeners open, for example to initialise and unseal the core or to make in-process requests. If it
+   * fails, no listener is opened.
    */
   readonly beforeListen?: ((core: Core, local: LocalServer) => Promise<void>) | undefined
   /** Unix milliseconds. Default: the system clock. */
   readonly now?: (() => number) | undefined
-  /** Default: the system's generator. */
+  /** The source of random bytes. Default: the system's generator. */
   readonly random?: ((bytes: number) => Buffer) | undefined
-  /** Told of what happens, for a log. Default: nobody is. */
+  /** Receives server events for logging. By default they are discarded. */
   readonly report?: Report | undefined
-  /** Of the log that the program keeps, for `sys/loggers`. Default: it keeps none. */
+  /** Access to the host program's log, for `sys/loggers`. Default: none. */
   readonly loggers?: LoggersPort | undefined
-  /** Of the program that the server is part of, for `sys/plenum/status`. */
+  /** The version of the host program, for `sys/plenum/status`. */
   readonly version?: string | undefined
-  /** How long requests under way may take when it stops, in ms. Default 10,000. */
+  /** How long requests in progress may take to finish during shutdown, in ms. Default 10,000. */
   readonly stopWithinMs?: number | undefined
-  /** Makes requests at the listeners fail on purpose. Default: none does. */
+  /** Injects failures into requests that arrive at the listeners. Default: none. */
   readonly testOnlyFaults?: FaultSource | undefined
 }
 
-/** The same API for a client in this process. */
+/** The server's HTTP API for in-process clients. */
 export interface LocalServer {
-  /** Never rejects. */
+  /** Handles a request. Never rejects. */
   answer(request: DirectRequest): Promise<DirectAnswer>
 }
 
 export interface EmbeddedServer extends LocalServer {
   /** The first of `addresses`. */
   readonly address: string
-  /** `http://127.0.0.1:8200`, `unix:///run/plenum.sock`: that of `port`, then one a listener. */
+  /**
+   * The address for `port`, followed by one per listener, such as `http://127.0.0.1:8200` or `unix:///run/plenum.sock`.
+   */
   readonly addresses: readonly string[]
   readonly core: Core
   /**
-   * Takes certificates, keys and client authorities of listeners that lie where this server listens with TLS; what else
-   * they say counts for nothing. New connections see them. One that cannot be used changes nothing.
+   * Reloads the certificate, key and client CA of each open TLS listener from the entry in `listeners` with the same
+   * address. Other settings are ignored. Only new connections are affected. A listener keeps its old settings if the
+   * new ones cannot be used.
    */
   renewTls(listeners: readonly Listener[]): readonly TlsRenewal[]
-  /** Answers what is under way, then seals and closes the store. */
+  /** Finishes requests in progress, then seals and closes the store. */
   close(): Promise<void>
 }
 
 /**
- * The core of a store alone, for work on one that no server serves. Starts sealed; nobody can connect. The caller closes it.
- * `listening`: the addresses of a front that is put before it.
- * @throws {StoreError} when the store cannot be opened, or somebody has it open
+ * Opens a core without listeners, for working on a store that no server is using. The core starts sealed, and the
+ * caller must close it. `listening` returns the addresses of the HTTP layer, if the caller adds one.
+ * @throws {StoreError} if the store cannot be opened or is already open
  */
 export function openCore(
   options: Omit<ServerOptions, 'port' | 'listeners' | 'beforeListen' | 'stopWithinMs' | 'testOnlyFaults'>,
@@ -114,9 +123,9 @@ export function openCore(
 }
 
 /**
- * Starts sealed, as Vault does: whoever holds the key unseals through `core` or over HTTP.
- * @throws {StoreError} when the store cannot be opened
- * @throws {ListenError} when the address cannot be listened on; the store is closed again
+ * Starts the server. Like Vault, it starts sealed: unseal it through `core` or over HTTP.
+ * @throws {StoreError} if the store cannot be opened
+ * @throws {ListenError} if a listener cannot be opened, in which case the store is closed again
  */
 export async function startServer(options: ServerOptions): Promise<EmbeddedServer> {
   const { report = () => undefined, stopWithinMs } = options
@@ -157,12 +166,12 @@ export async function startServer(options: ServerOptions): Promise<EmbeddedServe
   }
 }
 
-/** That of `port`, then the others. */
+/** Returns the listener for `port`, if set, followed by the other listeners. */
 function listenersOf({ port, listeners = [] }: ServerOptions): readonly Listener[] {
   return [...(port === undefined ? [] : [{ kind: 'tcp' as const, host: '127.0.0.1', port }]), ...listeners]
 }
 
-/** Vault's words for what the server was started with. No path of a key or certificate is among it. */
+/** Describes the server's configuration with Vault's field names. Key and certificate paths are never included. */
 function configStateOf(options: ServerOptions): JsonObject {
   const { storage, leaseTtl, pidFile } = options
   return {
@@ -184,12 +193,12 @@ function configStateOf(options: ServerOptions): JsonObject {
   }
 }
 
-/** Only where the configuration says something; durations in nanoseconds, as Vault shows these. */
+/** Describes the user lockout settings, if any are configured. Durations are in nanoseconds, as in Vault. */
 function userLockoutState(settings: UserLockoutSettings): JsonObject {
-  const said = LOCKOUT_SCOPES.filter((scope) => settings[scope] !== undefined)
-  if (said.length === 0) return {}
+  const configured = LOCKOUT_SCOPES.filter((scope) => settings[scope] !== undefined)
+  if (configured.length === 0) return {}
   return {
-    user_lockout_configs: [...new Set(['all', ...said])].map((type) => {
+    user_lockout_configs: [...new Set(['all', ...configured])].map((type) => {
       const { threshold, duration, counterReset, disabled } = userLockoutOfType(type, settings)
       return {
         type,

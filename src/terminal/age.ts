@@ -1,4 +1,4 @@
-/** How long ago something happened, for tables. */
+/** Formats the age of a timestamp for tables. */
 
 const UNITS = [
   ['d', 86_400],

@@ -1,4 +1,4 @@
-/** Describes in words what applying a plan has done: a summary, and a line for each change that was not made. Pure. */
+/** Formats the result of applying a plan: a summary, and one line for each change that was not applied. Pure. */
 import type { Action, ApplyResult, NotDone } from '../core/apply/result.ts'
 import { idOf, type Paint } from '../core/plan/index.ts'
 import { table } from '../base/text/table.ts'
@@ -11,7 +11,7 @@ const DONE_LABELS: Readonly<Record<Action, string>> = {
   delete: 'deleted',
 }
 
-/** The kinds of objects, in the order in which they are created. */
+/** The kinds of Vault objects, in creation order. */
 const KINDS: readonly (readonly [kind: string, one: string, many: string])[] = [
   ['mount', 'mount', 'mounts'],
   ['auth', 'auth method', 'auth methods'],
@@ -22,7 +22,10 @@ const KINDS: readonly (readonly [kind: string, one: string, many: string])[] = [
   ['secret', 'secret', 'secrets'],
 ]
 
-/** `26 of 26 created: 1 mount, 6 policies (0.4 s)`, `3 of 4 applied: 1 created, 2 changed (0.1 s)`, `no changes`. */
+/**
+ * Returns a one-line summary, such as `26 of 26 created: 1 mount, 6 policies (0.4 s)`, `3 of 4 applied: 1 created, 2
+ * changed (0.1 s)` or `no changes`.
+ */
 export function applySummary({ done, notDone, left, milliseconds }: ApplyResult): string {
   const total = done.length + notDone.length + left
   if (total === 0) return 'no changes'
@@ -37,11 +40,11 @@ export function applySummary({ done, notDone, left, milliseconds }: ApplyResult)
   return `${share} applied: ${counts.join(', ')} ${time}`
 }
 
-/** A line for each change that was not made, with its hint below. */
+/** Returns one line for each change that was not applied, followed by its hint. */
 export function notDoneLines(notDone: readonly NotDone[], paint: Paint): string[] {
   const lines = notDone.slice(0, MAX_LINES).flatMap((one) => problemLines([one], MARKS[one.status](paint), paint))
   const rest = notDone.length - MAX_LINES
-  return rest > 0 ? [...lines, `and ${rest} more; --json has them all`] : lines
+  return rest > 0 ? [...lines, `and ${rest} more; pass --json to see all`] : lines
 }
 
 const MAX_LINES = 40
@@ -58,8 +61,8 @@ export interface AddressProblem {
 }
 
 /**
- * `x connection  project_trading_ibkr  text`, and the hint below the text. A hint that several lines in a row share is
- * shown once, below the last of them.
+ * Formats each problem as `x connection  project_trading_ibkr  text`, with the hint below the text. If consecutive
+ * problems have the same hint, it is shown once, after the last of them.
  */
 export function problemLines(problems: readonly AddressProblem[], mark: string, paint: Paint): string[] {
   return problems.flatMap(({ address, text, hint }, index) => {

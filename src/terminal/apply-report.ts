@@ -1,4 +1,4 @@
-/** Asks for approval of a plan and reports its result, for every command that applies one. */
+/** Asks for approval of a plan and reports the result. Shared by all commands that apply a plan. */
 import { ASK_ADMINISTRATOR } from '../core/admin/state.ts'
 import type { ApplyResult } from '../core/apply/result.ts'
 import { type Applied, isApplied, leavesAlone } from '../core/reconcile/plan-and-apply.ts'
@@ -11,7 +11,7 @@ import type { YES } from './shared-options.ts'
 import { plural } from '../base/text/plural.ts'
 import { confirmOrFail } from './confirm.ts'
 
-/** Returns the exit status. */
+/** Prints the result of an apply and returns the exit status. */
 export function reportApplied({ plan, applied }: Applied, screen: Screen): number {
   if (applied !== undefined) return finish(plan, applied, screen)
   screen.say('nothing was changed')
@@ -19,7 +19,10 @@ export function reportApplied({ plan, applied }: Applied, screen: Screen): numbe
   return 1
 }
 
-/** Asks the person at the terminal. @throws {CommandError} if there is nobody to ask and `--yes` was not given. */
+/**
+ * Asks the user to confirm the plan.
+ * @throws {CommandError} if not running in a terminal and `--yes` was not passed.
+ */
 export async function mayApply(
   { address }: Pick<Endpoint, 'address'>,
   plan: Plan,
@@ -27,15 +30,15 @@ export async function mayApply(
   screen: Screen,
 ): Promise<boolean> {
   const what = `${plural(plan.changes.length, 'change')} to environment ${options.environment} at ${address}`
-  return confirmOrFail({ question: `Make ${what}?`, refusal: `${what} need` }, options, screen)
+  return confirmOrFail(`apply ${what}`, options, screen)
 }
 
-/** Returns whether the plan leaves a project out. */
+/** Reports the projects that the plan skips. Returns true if there are any. */
 export function reportLeftOut({ leftOut = [] }: Plan, screen: Screen): boolean {
   if (leftOut.length === 0) return false
   screen.fail(
-    `left out because of a broken reference: ${leftOut.map((name) => `project ${name}`).join(', ')}`,
-    'the plan shows each reference; other projects are not affected',
+    `skipped because of a broken reference: ${leftOut.map((name) => `project ${name}`).join(', ')}`,
+    'see the plan for the broken references; other projects are not affected',
   )
   return true
 }
@@ -44,13 +47,14 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
   const { done, notDone, left } = applied
   for (const line of notDoneLines(notDone, screen.newsPaint)) screen.insist(line)
   if (plan.changes.length > 0) screen.say(applySummary(applied))
-  if (left > 0) screen.insist(`interrupted: ${done.length} applied, ${left} left; run it again`)
+  if (left > 0)
+    screen.insist(`interrupted: ${done.length} applied, ${left} remaining; run the command again to continue`)
   screen.document({ plan: planDocument(plan), applied: applied })
   const blocked = new Set(plan.blocked.map(({ address }) => address))
   const pending = plan.administrator?.changes.filter(({ address }) => blocked.has(address)).length ?? 0
   if (pending > 0)
     screen.fail(
-      `${plural(pending, 'change')} of policies, roles or mounts not made`,
+      `could not apply ${plural(pending, 'change')} to policies, roles or mounts`,
       ASK_ADMINISTRATOR,
       'administrator-needed',
     )
@@ -59,8 +63,8 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
     leavesAlone({ ...plan, blocked: plan.blocked.filter(({ hint }) => pending === 0 || hint !== ASK_ADMINISTRATOR) })
   )
     screen.fail(
-      'what drifted, is blocked or missing was left alone',
-      'the plan shows which is which; --overwrite overwrites what drifted',
+      'skipped items that have drifted, are blocked or are missing',
+      'see the plan for details; pass --overwrite to overwrite drifted values',
     )
   return isApplied({ plan, applied }) ? 0 : 1
 }

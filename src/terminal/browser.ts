@@ -1,14 +1,17 @@
-/** Starts the person's browser: the program in BROWSER, else the one that the desktop opens pages with. No shell is involved. */
+/** Opens the user's browser, without a shell: the program in BROWSER, or else the desktop's default. */
 import { spawn } from 'node:child_process'
 
-/** An opener ends at once. A program that still runs after this time is taken to be the browser itself. */
+/**
+ * A launcher such as `xdg-open` exits immediately. A program that is still running after this time is assumed to be the
+ * browser itself.
+ */
 const TIMEOUT_MS = 2000
 
-/** False if there is no browser, or it did not start. */
+/** Opens `address` in the browser. Returns false if there is no browser or it failed to start. */
 export async function openBrowser(address: string, processEnv: NodeJS.ProcessEnv): Promise<boolean> {
   const program = opener(processEnv)
   if (program === undefined) return false
-  // The browser outlives this command, and has no use for its token.
+  // The browser outlives this command and does not need the Vault token.
   const env = { ...processEnv, VAULT_TOKEN: undefined }
   const child = spawn(program, [address], { stdio: 'ignore', detached: true, env })
   child.unref()

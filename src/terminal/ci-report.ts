@@ -1,4 +1,4 @@
-/** Hands the findings of a command to CI: as annotations in a GitHub workflow, and with `--sarif FILE` as a log. */
+/** Reports a command's findings to CI: as GitHub workflow annotations, and as a SARIF log with `--sarif FILE`. */
 import { isAbsolute, relative, sep } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { type Finding, sarifLog } from '../base/findings/index.ts'
@@ -14,8 +14,8 @@ interface Checked {
 }
 
 /**
- * Runs `check` and returns its exit status. If it fails, the log has only what is wrong in the hub's files. Where that
- * is nothing, no log is written, because an empty one would tell its reader that all earlier findings are mended.
+ * Runs `check` and returns its exit status. If `check` throws, the SARIF log contains only the problems in the hub's
+ * files. If there are none, no log is written, because CI would read an empty log as all earlier findings being fixed.
  */
 export async function reportingToCi(
   file: string | undefined,
@@ -46,7 +46,7 @@ export async function writeSarif(file: string, findings: Parameters<typeof sarif
   writePublicFile(file, `${JSON.stringify(sarifLog(findings, await readVersion(), uriOf), undefined, 2)}\n`)
 }
 
-/** Returns a relative URI for a file below the current folder, which in CI is the root of the repository. */
+/** Returns a relative URI for a file under the current folder, which in CI is the repository root. */
 function uriOf(file: string): string {
   const way = relative(process.cwd(), file)
   const segments = way.split(sep)

@@ -21,11 +21,11 @@ export interface CommandSpec {
 interface Definition<Options, Arguments> extends Omit<CommandSpec, 'arguments' | 'options' | 'run'> {
   readonly arguments?: Arguments & Checked<Arguments>
   readonly options?: Options & Checked<Options>
-  /** Imports its handler with `import()`, so that help and completion start quickly. */
+  /** Runs the command. Must load the handler with `import()`, so that help and completion start quickly. */
   readonly run?: (options: Flags<Options>, screen: Screen, args: ValuesOf<Arguments>) => Promise<number>
 }
 
-/** Checks `run` against the types that the options and arguments produce. */
+/** Defines a command, and type-checks `run` against its options and arguments. */
 export function defineCommand<const Options = unknown, const Arguments = unknown>(
   definition: Definition<Options, Arguments>,
 ): CommandSpec {

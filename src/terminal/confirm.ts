@@ -1,17 +1,18 @@
-/** Asks before a command changes something, or requires `--yes` where nobody can be asked. */
+/** Asks for confirmation before a command makes changes, or requires `--yes` when not running in a terminal. */
 import { CommandError } from '../base/findings/failure.ts'
 import { confirmed } from './question.ts'
 import type { Screen } from './screen.ts'
 
 export interface Confirmation {
   readonly question: string
-  /** How the error begins. Default: `this needs`, which continues with `a yes`. */
+  /** Unused. */
   readonly refusal?: string
 }
 
 /**
- * A string is an action such as `remove variable region`, from which both texts are made.
- * @throws {CommandError} if there is no terminal and `--yes` was not given.
+ * Asks for confirmation and returns the answer. If `what` is a string, it is an action such as `remove variable
+ * region`, which is used in both the question and the error.
+ * @throws {CommandError} if not running in a terminal and `--yes` was not passed.
  */
 export async function confirmOrFail(
   what: string | Confirmation,
@@ -19,14 +20,15 @@ export async function confirmOrFail(
   screen: Screen,
 ): Promise<boolean> {
   if (yes) return true
-  const { question, refusal = 'this needs' } = typeof what === 'string' ? confirmationOf(what) : what
+  const question = typeof what === 'string' ? questionOf(what) : what.question
   if (screen.interactive) return confirmed(question, screen.io)
-  throw new CommandError('apply-unconfirmed', `${refusal} a yes, and there is nobody to ask`, {
-    hint: 'add --yes',
+  const message = typeof what === 'string' ? `confirmation required to ${what}` : 'confirmation required'
+  throw new CommandError('apply-unconfirmed', message, {
+    hint: 'pass --yes when not running in a terminal',
     status: 2,
   })
 }
 
-function confirmationOf(action: string): Confirmation {
-  return { question: `${action.charAt(0).toUpperCase()}${action.slice(1)}?`, refusal: `to ${action} needs` }
+function questionOf(action: string): string {
+  return `${action.charAt(0).toUpperCase()}${action.slice(1)}?`
 }

@@ -1,4 +1,4 @@
-/** Gets the user's consent on the command line: from the records, an option or a question. */
+/** Gets the user's consent on the command line: from saved records, an option or a prompt. */
 import { describeFailure } from '../base/findings/failure.ts'
 import { visible } from '../base/sensitive/index.ts'
 import { configFolder } from '../core/runtime/config-folder.ts'
@@ -8,10 +8,12 @@ import { type ConsentSituation, consentRule } from './consent-rule.ts'
 import { askYesNo } from './question.ts'
 import type { Screen } from './screen.ts'
 
-/** Each request is decided once per command, however often a long-running command reconnects. */
+/**
+ * Creates the `Consent` for a command. Each request is decided only once, even if a long-running command reconnects.
+ */
 export function createConsent(situation: Omit<ConsentSituation, 'interactive'>, screen: Screen): Consent {
   const { action, isInspecting } = consentRule({ ...situation, interactive: screen.interactive })
-  // Not before it is needed: a user without a home folder can still run commands that connect nowhere.
+  // Resolved lazily, so that a user without a home folder can still run commands that make no connections.
   const config = () => configFolder({ env: situation.processEnv })
   const decisions = new Map<string, Promise<boolean>>()
   let previous: Promise<unknown> = Promise.resolve()
@@ -27,9 +29,9 @@ export function createConsent(situation: Omit<ConsentSituation, 'interactive'>, 
     }
     try {
       recordConsent(config(), request, new Date())
-      if (action === 'accept') screen.say(`accepted for this folder: ${what}`)
+      if (action === 'accept') screen.say(`now trusted for this folder: ${what}`)
     } catch (error) {
-      screen.warn(`your consent was not saved: ${describeFailure(error).problems[0]?.message}`)
+      screen.warn(`could not save your consent: ${describeFailure(error).problems[0]?.message}`)
     }
     return true
   }
@@ -37,7 +39,7 @@ export function createConsent(situation: Omit<ConsentSituation, 'interactive'>, 
   return {
     obtain(request) {
       const key = JSON.stringify(request)
-      // One question at a time, also if a command opens several Vaults at once.
+      // Show one prompt at a time, even if a command opens several Vaults concurrently.
       const decision = decisions.get(key) ?? previous.then(() => decide(request))
       decisions.set(key, decision)
       previous = decision

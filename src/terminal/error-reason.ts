@@ -1,32 +1,31 @@
 /**
- * Decides what may be said about an error that the server did not expect. Pure.
+ * Decides how much of an unexpected server error may be logged. Pure.
  *
- * Invariant (S10): nothing from a request. Messages of Plenum itself, and those of the system about files and sockets,
- * are shown, because they hold nothing from a request. Of every other error only the type and the place in the code are
- * shown: JavaScript's messages quote what they could not read (`"hunter2" is not valid JSON`).
+ * Invariant (S10): request data is never logged. Plenum's own messages and system messages about files and sockets are
+ * shown, because they contain no request data. For any other error, only the type and the code location are shown,
+ * because JavaScript's messages quote the input that they could not parse (`"hunter2" is not valid JSON`).
  */
 
 /**
- * Codes of errors whose message may be shown: Plenum's own, the system's (`ENOSPC`), and those of the store, which are
- * numbers.
+ * Matches the codes of errors whose message is safe to show: Plenum's own codes, system codes (`ENOSPC`) and the
+ * store's numeric codes.
  */
 const KNOWN_CODE = /^(?:[a-z]+(?:-[a-z0-9]+)*|E[A-Z0-9]+|-?\d+)$/
 
 export function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return 'something was thrown that is no error'
+  if (!(error instanceof Error)) return 'a non-Error value was thrown'
   if ('code' in error && KNOWN_CODE.test(String(error.code))) return error.message
   const [place] = placesOf(error)
   return `${error.name}${place === undefined ? '' : ` ${place}`}`
 }
 
 /**
- * The places in the error's stack, such as `at Core.handle (…/core.js:12:3)`, innermost first, without the message
- * above them.
+ * Returns the error's stack frames, such as `at Core.handle (…/core.js:12:3)`, innermost first and without the message.
  */
 export function placesOf(error: unknown): readonly string[] {
   if (!(error instanceof Error)) return []
   const { message, stack = '' } = error
-  // The message is skipped, because one of its lines may look like such a place.
+  // Skip the message, because one of its lines may look like a stack frame.
   return stack
     .slice(stack.indexOf(message) + message.length)
     .split('\n')

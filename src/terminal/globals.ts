@@ -1,10 +1,10 @@
-/** Options that every command takes. */
+/** Options that every command accepts. */
 import type { ConsentOptions } from '../core/runtime/consent.ts'
 import type { ValuesOf } from './parameters.ts'
 
 export const GLOBAL_OPTIONS = {
-  '--hub <dir>': 'folder of plenum.yaml (default: search upwards)',
-  '-e, --environment <name>': { help: 'environment to use; also --env', default: 'dev' },
+  '--hub <dir>': 'folder with plenum.yaml (default: search upwards)',
+  '-e, --environment <name>': { help: 'environment to use (alias: --env)', default: 'dev' },
   '--trust': "trust the addresses in this folder's files",
   '--json': 'print the result as JSON',
   '--no-color': 'disable colors',
@@ -15,5 +15,5 @@ export const GLOBAL_OPTIONS = {
 export type GlobalOptions = ValuesOf<typeof GLOBAL_OPTIONS> &
   ConsentOptions & { readonly processEnv: NodeJS.ProcessEnv; readonly commandName?: string }
 
-/** What the handler of a command with these options gets. */
+/** The values that a command's handler receives for these options, including the global options. */
 export type Flags<Options> = GlobalOptions & ValuesOf<Options>

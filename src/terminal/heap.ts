@@ -1,24 +1,27 @@
 /**
- * Limits how much garbage V8 lets pile up in a process that runs for weeks beside others. Without these flags it is
- * several times the memory in use, which is only right for a command that soon ends.
+ * Limits how much garbage V8 accumulates in a process that runs for weeks on a shared machine. By default, garbage can
+ * grow to several times the live memory, which only suits a short-lived command.
  *
- * V8 reads the flags whenever it decides how far to let the heap grow, and ignores a flag that it does not know. What
- * they save and cost is measured in docs/decisions/0010-small-heaps.md.
+ * V8 reads these flags whenever it decides how far to grow the heap, and ignores unknown flags. The savings and costs
+ * are measured in docs/decisions/0010-small-heaps.md.
  */
 import { setFlagsFromString } from 'node:v8'
 
-/** For work that runs every few seconds and that nobody waits for: allows hardly any garbage. */
+/** Allows almost no garbage. For background work that runs every few seconds and is not latency-sensitive. */
 export function keepHeapSmall(): void {
   setFlagsFromString('--heap-growing-percent=20')
   setFlagsFromString('--semi-space-growth-factor=1')
 }
 
-/** For a server: allows less garbage than there is memory in use. */
+/** Keeps garbage below the size of the live memory. For servers. */
 export function keepHeapModest(): void {
   setFlagsFromString('--heap-growing-percent=70')
 }
 
-/** For an import, which holds all objects in several forms at once. At 20,000 this saves 230 MB and costs no time. */
+/**
+ * Limits heap growth for an import, which holds all entries in memory in several forms at once. With 20,000 entries
+ * this saves 230 MB and costs no time.
+ */
 export function keepHeapTight(): void {
   setFlagsFromString('--heap-growing-percent=30')
 }

@@ -1,4 +1,7 @@
-/** Gets values from the person: by a question, from standard input, or through an editor. No secret is an argument. */
+/**
+ * Reads values from the user through a prompt, standard input or an editor. Secrets are never passed as command-line
+ * arguments.
+ */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -20,8 +23,8 @@ const STANDARD_INPUT = '-'
 const WHITESPACE: Readonly<Record<string, string>> = { '\n': 'an empty line', '\r': 'a carriage return', '\t': 'a tab' }
 
 /**
- * Reads `file` if one is named, else asks in a terminal or reads the pipe. An empty value is refused, because it mostly
- * comes from a command before the pipe that failed.
+ * Reads a value from `file` if specified, otherwise from a terminal prompt or piped input. Rejects an empty value,
+ * because that usually means that an earlier command in the pipeline failed.
  * @throws {CommandError}
  */
 export async function enterValue(
@@ -36,20 +39,22 @@ export async function enterValue(
   const value = file === STANDARD_INPUT ? await readStream() : readTextFile(file)
   if (value.reveal() === '')
     throw badValue(
-      file === STANDARD_INPUT ? `nothing was entered as ${question}` : `${visible(file)} is empty`,
-      'type it, or give it on standard input; `set` removes a field with --unset',
+      file === STANDARD_INPUT ? `nothing was entered for the ${question}` : `${visible(file)} is empty`,
+      'type the value or pass it on standard input; to remove a field, use `plenum set` with --unset',
     )
   const stray = strayWhitespace(value.reveal())
   if (stray !== undefined)
     screen.warn(
-      `what was entered as ${question} ends with ${stray}`,
-      'it is kept as part of the value; if that is a mistake, enter the value again without it',
+      `the input for the ${question} ends with ${stray}`,
+      'the whitespace is stored as part of the value; if that is a mistake, enter the value again without it',
       'value-whitespace',
     )
   return value
 }
 
-/** Whitespace after PEM or a JSON object does no harm. */
+/**
+ * Describes the whitespace at the end of `text`, if any. Whitespace after PEM or a JSON object is harmless and ignored.
+ */
 function strayWhitespace(text: string): string | undefined {
   const last = text.at(-1) ?? ''
   const content = text.trimEnd()
@@ -58,30 +63,35 @@ function strayWhitespace(text: string): string | undefined {
   return WHITESPACE[last] ?? 'a space'
 }
 
-/** `-` is standard input. @throws {CommandError} */
+/** Reads a value from a file, or from standard input if `path` is `-`. @throws {CommandError} */
 export async function readValueFile(path: string, io: Io, signal: AbortSignal): Promise<Sensitive<string>> {
   return path === STANDARD_INPUT ? readInput(io, signal) : decoded(readBytes(path), path)
 }
 
-/** The file lies in a folder that only this user can enter, and only while the editor runs. @throws {CommandError} */
+/**
+ * Opens `text` in the user's editor and returns the result. The temporary file is in a private folder and exists only
+ * while the editor runs.
+ * @throws {CommandError}
+ */
 export function editText(text: Sensitive<string>, { env }: Io): Sensitive<string> {
   const editor = [env['VISUAL'], env['EDITOR']].find((one) => one !== undefined && one !== '') ?? 'vi'
   const folder = mkdtempSync(join(env['TMPDIR'] || tmpdir(), 'plenum-edit-'))
   try {
     const file = join(folder, 'entry.jsonc')
     writeFileSync(file, text.reveal(), { mode: 0o600 })
-    // The variable may have options, as in `code --wait`. The editor draws on stderr, because stdout is for data.
+    // Use a shell because the editor may include options, as in `code --wait`. The editor draws on stderr, because
+    // stdout is for data.
     const { status } = spawnSync('sh', ['-c', `${editor} "$1"`, 'sh', file], { env, stdio: [0, 2, 2] })
     if (status === 0) return decoded(readFileSync(file), 'the edited text')
     throw new CommandError('entry-editor', `the editor ${editor} failed, so nothing was saved`, {
-      hint: 'VISUAL or EDITOR names the editor',
+      hint: 'set VISUAL or EDITOR to choose an editor',
     })
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
 }
 
-/** Line breaks become LF, as in a paste. @throws {CommandError} */
+/** Reads a text file and converts its line breaks to LF, as for pasted input. @throws {CommandError} */
 export function readTextFile(path: string): Sensitive<string> {
   try {
     return decoded(readBytes(path), path, 'keep').map((text) => withoutFinalNewline(text.replaceAll(/\r\n?/g, '\n')))
@@ -90,7 +100,7 @@ export function readTextFile(path: string): Sensitive<string> {
     if (code !== 'ENOENT' && code !== 'EISDIR') throw error
     throw badValue(
       `${visible(path)} ${code === 'ENOENT' ? 'does not exist' : 'is a folder'}`,
-      'give the path of a file',
+      'pass the path of a file',
     )
   }
 }
@@ -109,5 +119,5 @@ async function readInput(io: Io, signal: AbortSignal): Promise<Sensitive<string>
 function decoded(bytes: Buffer, name: string, newline?: 'keep'): Sensitive<string> {
   const reading = readFileValue(bytes, { newline })
   if (reading.kind === 'value') return reading.value
-  throw badValue(describeNoText(reading, name), 'give it as UTF-8, and bytes as base64')
+  throw badValue(describeNoText(reading, name), 'use UTF-8 text, and encode binary data as base64')
 }

@@ -1,35 +1,35 @@
 /**
- * Handles Ctrl-C and similar signals. The first signal ends running work at a safe point. The second one ends the
- * process at once, which is safe too, because every write is complete or not there.
+ * Handles Ctrl-C and similar signals. The first signal stops running work at a safe point. A second signal exits
+ * immediately, which is also safe because every write is atomic.
  */
 import { setMaxListeners } from 'node:events'
 import { CommandError } from '../base/findings/failure.ts'
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-/** 128 + SIGINT, as shells count it. */
+/** 128 + SIGINT, following the shell convention. */
 const STATUS_INTERRUPTED = 130
 
 export interface Interruption {
-  /** Aborts at the first signal, with a CommandError 'interrupted' as its reason. */
+  /** Aborts on the first signal, with an 'interrupted' CommandError as the reason. */
   readonly signal: AbortSignal
-  /** Resolves at the first signal. */
+  /** Resolves on the first signal. */
   readonly arrived: Promise<void>
   /** Stops listening to the signals. */
   release(): void
 }
 
 /**
- * `onHangup` is called at SIGHUP, which asks a server to open its logs again. Without it, SIGHUP interrupts like the
- * others.
+ * Starts listening for signals. If `onHangup` is set, it is called on SIGHUP, which tells a server to reopen its logs.
+ * Otherwise SIGHUP interrupts like the other signals.
  */
 export function watchInterruption(
   process: NodeJS.EventEmitter & { exit(status: number): never } = globalThis.process,
   onHangup?: () => void,
 ): Interruption {
   const controller = new AbortController()
-  // Every running request listens to this signal, so more than ten listeners (Node's usual limit) are no sign of a
-  // leak.
+  // Every running request listens to this signal, so exceeding Node's default limit of ten listeners does not indicate
+  // a leak.
   setMaxListeners(0, controller.signal)
   let tell: () => void = () => undefined
   const arrived = new Promise<void>((resolve) => {
@@ -37,9 +37,7 @@ export function watchInterruption(
   })
   const onSignal = (): void => {
     if (controller.signal.aborted) process.exit(STATUS_INTERRUPTED)
-    controller.abort(
-      new CommandError('interrupted', 'interrupted', { hint: 'run it again: it goes on where it stopped' }),
-    )
+    controller.abort(new CommandError('interrupted', 'interrupted', { hint: 'run the command again to resume' }))
     tell()
   }
   const listeners = SIGNALS.map((name) => [name, name === 'SIGHUP' ? (onHangup ?? onSignal) : onSignal] as const)

@@ -1,4 +1,4 @@
-/** The environment and the streams of one run of the command line. `process` is one; tests pass their own. */
+/** The environment and streams for one CLI run. `process` satisfies this interface, and tests pass their own. */
 import type { Readable, Writable } from 'node:stream'
 
 export interface OutputStream extends Writable {

@@ -1,8 +1,8 @@
 /**
- * Turns the input of a terminal in raw mode into an answer, which may be a paste of several lines. Pure.
+ * Turns raw-mode terminal input into an answer, which may be a multi-line paste. Pure.
  *
- * Most terminals mark the start and the end of a paste. Without those marks a pasted line break looks like the Enter
- * key, and only timing tells them apart: so nothing ends before `pause` reports that no more input follows.
+ * Most terminals mark the start and end of a paste (bracketed paste). Without these markers, only timing distinguishes
+ * a pasted line break from the Enter key, so the answer is not submitted until `pause` reports that input has stopped.
  */
 
 export interface Line {
@@ -12,9 +12,9 @@ export interface Line {
   /** Input that is not interpreted yet: an incomplete escape sequence, or a line break that may be the Enter key. */
   readonly pending: string
   readonly isInPaste: boolean
-  /** Whether the terminal has marked a paste. Any line break outside the marks is then the Enter key. */
+  /** Whether the terminal has sent paste markers. If so, any line break outside the markers is the Enter key. */
   readonly marksPastes: boolean
-  /** Whether unmarked input has arrived since the last pause. */
+  /** Whether input outside paste markers has arrived since the last pause. */
   readonly isInBurst: boolean
   readonly end?: 'submit' | 'cancel'
 }
@@ -34,7 +34,7 @@ const PASTE_START = `${ESC}[200~`
 const PASTE_END = `${ESC}[201~`
 const KEY = new RegExp(String.raw`${ESC}(?:\[[0-?]*[@-~]?|O[A-Z]?|[a-z])?|\r\n|[^]`, 'gu')
 const INCOMPLETE = new RegExp(String.raw`(?:${ESC}(?:\[[0-?]*|O)?|\r\n?|\n)$`, 'u')
-/** The first line of a key file or of PEM. A slow connection may pause after it. */
+/** Matches the first line of a JSON key file or of PEM. On a slow connection, a paste may pause after that line. */
 const OPENING = /^(?:\{|-----BEGIN [A-Z\d ]+-----)$/
 
 export function textOf({ before, after }: Line): string {
@@ -48,7 +48,7 @@ export function receive(line: Line, chunk: string): Line {
   return keys.reduce(press, { ...line, pending })
 }
 
-/** No input has arrived for a moment. */
+/** Updates the line after input has stopped for a moment. */
 export function pause(line: Line): Line {
   if (line.isInPaste || line.end !== undefined) return line
   const idle = { ...line, pending: '', isInBurst: false }
@@ -60,7 +60,7 @@ export function pause(line: Line): Line {
 }
 
 function press(line: Line, key: string): Line {
-  // Also inside a paste, whose end mark may never come.
+  // Ctrl-C also cancels inside a paste, because the end marker may never arrive.
   if (key === CTRL_C) return { ...line, end: 'cancel' }
   if (line.end !== undefined) return line
   if (key === PASTE_START || key === PASTE_END) return { ...line, isInPaste: key === PASTE_START, marksPastes: true }
@@ -71,7 +71,7 @@ function press(line: Line, key: string): Line {
   return { ...line, ...edit(line, key.replace(/^.[[O]/su, '')) }
 }
 
-/** `key` is a control character, or an escape sequence without its first two characters. */
+/** Applies an editing key. `key` is a control character, or an escape sequence without its first two characters. */
 function edit(line: Line, key: string): Partial<Line> {
   const { before, after } = line
   const last = /.$/su.exec(before)?.[0] ?? ''

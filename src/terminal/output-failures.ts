@@ -1,13 +1,12 @@
 /**
- * Keeps the process running if stdout or stderr cannot be written any more: the reader of a pipe has left (`plenum plan
- * | head -1`), or the disk of a log is full. An apply must not stop halfway, nor a server end, because nobody reads its
- * output.
+ * Keeps the process running if stdout or stderr becomes unwritable, because the pipe was closed (`plenum plan | head
+ * -1`) or a log's disk is full. Unread output must not stop an apply halfway or shut down a server.
  *
- * If data on stdout is lost because of an error, that is a failure. Lost messages on stderr are not, because there is
- * no place left to report it.
+ * Losing data on stdout because of an error counts as a failure. Losing messages on stderr does not, because there is
+ * nowhere left to report it.
  */
 export interface Output {
-  /** Sets the exit status of the process. It is 1 instead of 0 if data was lost. */
+  /** Sets the exit status of the process. A status of 0 becomes 1 if data was lost. */
   finish(status: number): void
 }
 
@@ -18,7 +17,7 @@ export function watchOutput(streams: Streams): Output {
   streams.stdout.on('error', (error) => {
     if (lost || isGone(error)) return
     lost = true
-    streams.stderr.write(`plenum: the output could not be written: ${error.message}  [system]\n`)
+    streams.stderr.write(`plenum: cannot write to standard output: ${error.message}  [system]\n`)
     if (streams.exitCode === 0) streams.exitCode = 1
   })
   streams.stderr.on('error', () => undefined)
@@ -29,7 +28,7 @@ export function watchOutput(streams: Streams): Output {
   }
 }
 
-/** The reader of the pipe has closed it, because it has seen enough. */
+/** Checks whether the error means that the reading process closed the pipe, as `head` does. */
 function isGone(error: Error): boolean {
   return 'code' in error && error.code === 'EPIPE'
 }

@@ -1,6 +1,6 @@
 /**
- * Colours that the screen can tell from escape codes in a user's text. A painted text carries codes with a random
- * number in them, which no file can know. `forTerminal` turns these into real codes and escapes all others.
+ * Colour codes that the screen can distinguish from escape codes in untrusted text. Plenum's own codes contain a random
+ * number that no input can guess. `forTerminal` converts them to real codes and escapes all others.
  */
 import { randomInt } from 'node:crypto'
 import colors from 'picocolors'
@@ -8,7 +8,7 @@ import { printable } from '../base/text/printable.ts'
 import type { Paint } from '../core/plan/index.ts'
 
 const START = '\u001b['
-/** Digits only, so that tables still recognise a colour code and give it no width. */
+/** The random marker. It has only digits, so that tables still recognise the colour code and treat it as zero-width. */
 const KEY = String(randomInt(10 ** 13, 10 ** 14))
 const ESCAPED_OWN_START = `${printable(START)}${KEY}`
 
@@ -19,7 +19,7 @@ export function paintFor(on: boolean): Paint {
 
 function keyed(color: (text: string) => string): (text: string) => string {
   const [open = '', close = ''] = color(' ').replaceAll(START, `${START}${KEY}`).split(' ')
-  // A nested colour must not end the outer one.
+  // Reopen the colour after each nested colour, whose closing code would otherwise end it.
   return open === '' ? String : (text) => `${open}${text.replaceAll(close, `${close}${open}`)}${close}`
 }
 

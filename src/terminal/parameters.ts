@@ -1,41 +1,46 @@
-/** Options and arguments as data, and the types of the values that they produce. */
+/** Declarative options and arguments, and the types of their parsed values. */
 
 export interface Parameter {
   readonly help: string
-  /** Throws commander's `InvalidArgumentError`. `earlier` is its own result, if the option was given before. */
+  /**
+   * Parses the value, or throws commander's `InvalidArgumentError`. `earlier` is the previous result if the option is
+   * repeated.
+   */
   parse?(this: void, text: string, earlier?: unknown): unknown
   readonly choices?: readonly string[]
-  /** As it would be typed: it goes through `parse`. */
+  /** The default value as a user would type it. It is passed through `parse`. */
   readonly default?: string
-  /** May be given more than once; the value is a list. */
+  /** Whether the option can be repeated. Its value is then a list. */
   readonly repeat?: true
   readonly required?: true
-  /** The value of `--name [value]` when it is given without one. */
+  /** The value to use when `--name [value]` is passed without a value. */
   readonly preset?: string
   /** The environment variable that is read if the option is absent. */
   readonly env?: string
-  /** Names of options, in camel case. */
+  /** The options that cannot be combined with this option, in camel case. */
   readonly conflicts?: readonly string[]
-  /** The name of an option without which this one is refused. */
+  /** The name of another option that this option requires. */
   readonly needs?: string
   readonly implies?: Readonly<Record<string, true>>
   readonly hidden?: true
 }
 
 /**
- * The keys are written as in the help: `-y, --yes`, `--no-color`, `--port <port>`, `<id>`, `[file...]`. A string is
- * short for `{ help }`.
+ * Maps options and arguments to their definitions. Keys are written as in the help: `-y, --yes`, `--no-color`, `--port
+ * <port>`, `<id>`, `[file...]`. A string value is shorthand for `{ help }`.
  */
 export type ParameterTable = Readonly<Record<string, string | Parameter>>
 
-/** What a table produces: `{ '--dry-run': '…', '<id>': '…' }` gives `{ dryRun?: boolean; id: string }`. */
+/**
+ * The parsed values of a parameter table: `{ '--dry-run': '…', '<id>': '…' }` gives `{ dryRun?: boolean; id: string }`.
+ */
 export type ValuesOf<T> = {
   readonly [Key in keyof T as Key extends AlwaysSet<T> ? NameOf<Key> : never]: ValueOf<T, Key>
 } & {
   readonly [Key in keyof T as Key extends AlwaysSet<T> ? never : NameOf<Key>]?: ValueOf<T, Key>
 }
 
-/** Refuses misspelled properties, and conflicts with options that the table does not have. */
+/** Rejects misspelled properties, and `conflicts` that refer to options outside the table. */
 export type Checked<T> = {
   readonly [Key in keyof T]: T[Key] extends string
     ? string
@@ -60,7 +65,7 @@ type AlwaysSet<T, Key = keyof T> = Key extends `<${string}>` | `[${string}...]` 
       : never
     : never
 
-/** `--no-NAME`, unless the table also has `--NAME <value>`. */
+/** Selects the `--no-NAME` keys, except those for which the table also has `--NAME <value>`. */
 type OnByDefault<T, Key = keyof T> = Key extends `--no-${infer Name}`
   ? [Extract<keyof T, `--${Name} ${string}`>] extends [never]
     ? Key

@@ -1,9 +1,9 @@
-/** Makes an observer that prints the plans of an operation, and passes all other events to the screen. */
+/** An observer that prints an operation's plans and forwards all other events to the screen. */
 import type { Observer } from '../core/runtime/observer.ts'
 import { renderPlan } from '../core/plan/index.ts'
 import type { Screen } from './screen.ts'
 
-/** With `all`, long lists are shown in full. */
+/** Creates an observer that prints plans. With `all`, long lists are shown in full. */
 export function showingPlans(screen: Screen, all: boolean): Observer {
   return {
     person: screen.person,

@@ -1,25 +1,31 @@
-/** The command line of `plenum exec` and `plenum run`, which exit as their program has exited. */
+/** CLI support for `plenum exec` and `plenum run`, which exit the same way as the program that they run. */
 import { constants } from 'node:os'
 import { isatty } from 'node:tty'
 import { CommandError, describeFailure, wrongCall } from '../base/findings/failure.ts'
 import type { ProgramEnd, ProgramOptions } from '../base/system/program.ts'
 import type { Screen } from './screen.ts'
 
-/** Not SIGSEGV and its like: they would dump this process's memory, with the credentials in it. */
+/**
+ * The signals that Plenum re-raises on itself if they killed the program. SIGSEGV and similar signals are excluded,
+ * because a core dump would contain credentials.
+ */
 const REPEATED: ReadonlySet<string> = new Set(['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'])
 const AS_SHELLS: Readonly<Record<string, number>> = { 'exec-not-found': 127, 'exec-not-started': 126 }
 
-/** `name` is Plenum's command, and `run` runs the user's. */
+/**
+ * Runs the user's program through `run` and mirrors its exit status or signal. `name` is the Plenum command, for the
+ * usage hint.
+ */
 export async function exitAsProgram(
   name: string,
   command: readonly string[],
   screen: Screen,
   run: (options: ProgramOptions) => Promise<ProgramEnd>,
 ): Promise<number> {
-  // Without the dashes, Plenum would take the program's -q or -e for its own.
+  // Without `--`, Plenum would parse the program's -q or -e as its own options.
   if (screen.argv.at(-command.length - 1) !== '--')
     throw wrongCall('the program must come after --', `usage: plenum ${name} [options] -- COMMAND`)
-  // A terminal sends these to both processes.
+  // A terminal sends these signals directly to both Plenum and the program.
   const direct = [0, 1, 2].some((stream) => isatty(stream)) ? (['SIGINT', 'SIGQUIT', 'SIGWINCH'] as const) : []
   try {
     const end = await run({ direct, descriptors: screen.io.descriptors })

@@ -1,6 +1,6 @@
 /**
- * Shows the progress of long work on stderr: on a terminal a bar with rate and remaining time, elsewhere a line every
- * few seconds, and nothing at all for work that is done in half a second.
+ * Shows the progress of long-running work on stderr. A terminal gets a bar with the rate and remaining time, and other
+ * streams get a line every few seconds. Nothing is shown for work that finishes within half a second.
  */
 import type { OutputStream } from './io.ts'
 
@@ -14,16 +14,16 @@ export interface ProgressOptions {
   readonly label: string
   readonly quiet: boolean
   readonly stream: Pick<OutputStream, 'write' | 'isTTY' | 'columns'>
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now?: () => number
 }
 
-/** Work shorter than this shows nothing. */
+/** No progress is shown for work that finishes within this time. */
 const SILENT_MS = 500
 const REDRAW_MS = 100
 const LINE_MS = 5000
 const BAR_WIDTH = 24
-/** On a narrow terminal the bar gets shorter, but never shorter than this. */
+/** The minimum width of the bar on a narrow terminal. */
 const NARROWEST_BAR = 4
 
 export function startProgress({ label, quiet, stream, now = Date.now }: ProgressOptions): Progress {
@@ -53,7 +53,10 @@ export function startProgress({ label, quiet, stream, now = Date.now }: Progress
   }
 }
 
-/** `apply  [======------]  120/240  300/s  0:01 left`. The bar gives way so that all fits into `room` columns. */
+/**
+ * Renders a line such as `apply  [======------]  120/240  300/s  0:01 left`. The bar shrinks so that the line fits in
+ * `room` columns.
+ */
 export function renderProgress(
   label: string,
   done: number,

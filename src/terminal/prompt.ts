@@ -9,13 +9,16 @@ import { interruptible } from './interrupt.ts'
 import type { Io } from './io.ts'
 import { EMPTY_LINE, type Line, pause, receive, textOf } from './line-editor.ts'
 
-/** Longer than the gaps within a paste, and too short to notice after Enter. */
+/**
+ * How long input must stop to count as a pause: longer than the gaps within a paste, but too short to notice after
+ * Enter.
+ */
 const PAUSE_MS = 150
 
 const BRACKETED_PASTE = { on: '\u001B[?2004h', off: '\u001B[?2004l' }
 const CLEAR_LINE = '\r\u001B[K'
 
-/** Undefined if the user cancels, or the terminal goes away. */
+/** Prompts for one answer. Returns undefined if the user cancels or the terminal closes. */
 export async function prompt(question: string, isSecret: boolean, io: Io): Promise<string | undefined> {
   const { stdin, stderr } = io
   const draw = (line: Line) => stderr.write(`${CLEAR_LINE}${S_BAR}  ${display(line, isSecret, stderr.columns || 80)}`)
@@ -23,7 +26,7 @@ export async function prompt(question: string, isSecret: boolean, io: Io): Promi
     stderr.write(`${stderr.isTTY === true ? BRACKETED_PASTE.off : ''}\n`)
     stdin.setRawMode?.(false)
   }
-  // Echo goes off before the question appears.
+  // Turn off echo before the question appears.
   stdin.setRawMode?.(true)
   process.once('exit', restore)
   try {
@@ -60,7 +63,8 @@ function readLine(stdin: Io['stdin'], draw: (line: Line) => void, signal: AbortS
     }
     const onData = (chunk: Buffer | string) => {
       line = receive(line, decoder.write(chunk))
-      // An unmarked paste is counted only at its end: from then on a line break is the Enter key.
+      // Show the line count of a paste without markers only once the paste has ended, when a line break means Enter
+      // again.
       if (!line.isInBurst || !textOf(line).includes('\n')) draw(line)
       stopWaiting()
       // On a busy machine the timer can fire while input is waiting. An immediate runs after that input is read.
@@ -73,7 +77,10 @@ function readLine(stdin: Io['stdin'], draw: (line: Line) => void, signal: AbortS
   })
 }
 
-/** The part of the answer around the cursor. Several lines are only counted, because they are often a key. */
+/**
+ * Returns the part of the answer around the cursor. Multi-line input is shown only as a line count, because it is often
+ * a private key.
+ */
 function display(line: Line, isSecret: boolean, columns: number): string {
   const width = Math.max(columns - 4, 10)
   const text = textOf(line)

@@ -1,6 +1,6 @@
 /**
- * Asks the person at the terminal. Questions go to stderr, because stdout is for data. The library for them is only
- * loaded when one is asked.
+ * Prompts the user in the terminal. Prompts go to stderr, because stdout is for data. The prompt library is loaded on
+ * first use.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { CommandError, wrongCall } from '../base/findings/failure.ts'
@@ -10,15 +10,17 @@ import { forTerminal } from './paint.ts'
 
 export const NOT_SAVED = 'nothing was changed'
 
-/** Returns what is wrong with an answer, as a sentence without its full stop. */
+/**
+ * Validates an answer. Returns the problem as a sentence without a final period, or undefined if the answer is valid.
+ */
 type Check = (answer: string) => string | undefined
 
-/** False if the answer is no, and also for Ctrl-C. Enter means no. */
+/** Asks a yes/no question that defaults to no. Ctrl-C also returns false. */
 export async function confirmed(question: string, io: Io): Promise<boolean> {
   return (await confirm(question, false, io)) === true
 }
 
-/** `initial` is what Enter answers. @throws {CommandError} if the person cancels. */
+/** Asks a yes/no question that defaults to `initial`. @throws {CommandError} if the user cancels. */
 export async function askYesNo(question: string, initial: boolean, io: Io): Promise<boolean> {
   const answer = await confirm(question, initial, io)
   if (typeof answer === 'boolean') return answer
@@ -31,26 +33,29 @@ async function confirm(question: string, initialValue: boolean, io: Io): Promise
 }
 
 /**
- * Asks without showing what is typed or pasted, and again as long as `complaintOf` finds something wrong.
- * @throws {CommandError} with `hint`, if the person cancels.
+ * Prompts with hidden input, and repeats the prompt until `complaintOf` accepts the answer.
+ * @throws {CommandError} with `hint`, if the user cancels.
  */
 export async function askSecret(
   question: string,
   io: Io,
-  { hint = 'run it again: it goes on where it stopped', complaintOf }: { hint?: string; complaintOf?: Check } = {},
+  { hint = 'run the command again to resume', complaintOf }: { hint?: string; complaintOf?: Check } = {},
 ): Promise<Sensitive<string>> {
   return sensitive(await askUntilValid(question, (asked) => ask(asked, true, io, hint), complaintOf))
 }
 
-/** Asks twice. @throws {CommandError} if the person cancels, or the answers differ. */
+/** Prompts for a new password twice. @throws {CommandError} if the user cancels or the passwords do not match. */
 export async function askNewPassword(question: string, io: Io): Promise<Sensitive<string>> {
   const askOnce = (text: string) => askSecret(text, io, { hint: 'nothing was changed' })
   const password = await askOnce(question)
   if ((await askOnce('Confirm password')).reveal() === password.reveal()) return password
-  throw wrongCall('the two passwords differ', 'nothing was changed')
+  throw wrongCall('the passwords do not match', 'nothing was changed')
 }
 
-/** Asks again as long as `complaintOf` finds something wrong. @throws {CommandError} if the person cancels. */
+/**
+ * Prompts for text, and repeats the prompt until `complaintOf` accepts the answer.
+ * @throws {CommandError} if the user cancels.
+ */
 export function askText(question: string, io: Io, complaintOf?: Check): Promise<string> {
   return askUntilValid(question, (asked) => ask(asked, false, io, NOT_SAVED), complaintOf)
 }

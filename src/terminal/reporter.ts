@@ -1,7 +1,7 @@
 /**
- * Shows the events of an operation on the command line: warnings with their hints, a progress bar for long work, and
- * errors of the embedded server in this process. Every request may fail for the same reason, such as a full disk, so
- * the same text is shown at most once a minute.
+ * Shows an operation's events on the command line: warnings with their hints, a progress bar for long-running work, and
+ * errors from an embedded server in this process. The same server error is shown at most once a minute, because every
+ * request may fail for the same reason, such as a full disk.
  */
 import type { FilePlace } from '../base/findings/index.ts'
 import type { OperationEvent } from '../core/runtime/observer.ts'
@@ -13,12 +13,14 @@ import { logEventOf, onceAMinute } from './server-events.ts'
 export interface Messages {
   readonly io: Io
   readonly quiet: boolean
-  /** Prints a warning to stderr; nothing with `-q`. `code` is the one in docs/errors.md, if there is one. */
-  /** Prints nothing with `-q`, unless it is urgent. */
+  /**
+   * Prints a warning to stderr. `-q` suppresses it unless `isUrgent` is set. `code` is the warning's code in
+   * docs/errors.md, if any.
+   */
   warn(text: string, hint?: string, code?: string, isUrgent?: boolean): void
-  /** Prints an error to stderr, also with `-q`. */
+  /** Prints an error to stderr, even with `-q`. */
   fail(message: string, hint?: string, code?: string): void
-  /** In a GitHub workflow, also shows the message at its place in the changed file under review. */
+  /** In a GitHub workflow, emits an annotation that shows the message at its location in the file under review. */
   annotate(severity: 'error' | 'warning', code: string, text: string, at: FilePlace | undefined): void
 }
 
@@ -49,7 +51,7 @@ export function createReporter(screen: Messages, now: () => number = Date.now): 
         if (news.level === 'warn') screen.warn(news.text)
         return
       }
-      // The command that runs the operation shows these in its own words.
+      // The command that runs the operation prints these events itself.
       case 'planned':
       case 'applied':
       case 'declared':

@@ -1,4 +1,6 @@
-/** `--schedule`: in place of running, a command writes a timer that repeats its command line, or a service that runs it. */
+/**
+ * `--schedule`: instead of running, a command writes a timer that repeats its command line, or a service that runs it.
+ */
 import type { PodNeeds } from '../core/schedule/kubernetes.ts'
 import type { TimerLogin } from '../core/schedule/login.ts'
 import { type Period, PERIODS, SCHEDULERS } from '../core/schedule/periods.ts'
@@ -13,46 +15,46 @@ export interface ScheduledJob {
   /** Part of the timer's name, such as `backup`. */
   readonly name: string
   readonly summary: string
-  /** Flags that a run without a person needs, such as `--yes`. */
+  /** Flags that an unattended run needs, such as `--yes`. */
   readonly flags?: readonly string[]
-  /** Names of secret variables without which it fails. */
+  /** The names of the secret environment variables that the job requires. */
   readonly variables?: readonly string[]
-  /** Default: it needs the operator's login. */
+  /** How the job logs in. Default: with the `operator` role. */
   readonly login?: TimerLogin
-  /** For a CronJob. Default: plenum.yaml is all that it needs. */
+  /** What the pod of a CronJob needs. Default: only plenum.yaml. */
   readonly pod?: PodNeeds
 }
 
 export const hardenedLogin = (role: 'renew'): TimerLogin => ({ role, fix: 'run `plenum cluster harden`' })
 
-export const RENEWS_IN_FOLDER: PodNeeds = { folder: 'it writes the new credentials there' }
+export const RENEWS_IN_FOLDER: PodNeeds = { folder: 'it writes the new credentials to that folder' }
 
 export function scheduleOptions(usual: Period = 'day') {
   return {
     '--schedule <by>': {
-      help: 'write a timer in place of running now; may set up its role in Vault',
+      help: 'write a timer instead of running now; may create its role in Vault',
       choices: SCHEDULERS,
     },
     '--every <period>': { help: 'how often the timer runs', choices: Object.keys(PERIODS) as Period[], default: usual },
-    '--image <image>': 'for a CronJob: an image that has plenum',
+    '--image <image>': 'for a CronJob: a container image that includes plenum',
     '--namespace <name>': {
-      help: 'for a CronJob: its Kubernetes namespace; it then gets its own account and files',
+      help: 'for a CronJob: the Kubernetes namespace; also gives the job its own service account and files',
       needs: 'schedule',
     },
   } as const
 }
 
-/** For a command whose CronJob can log in with its service account. */
+/** The option for commands whose CronJob can log in with its service account. */
 export const REPLACE_ROLE = {
   '--replace-role': {
-    help: 'for a CronJob: move its role to this namespace or audience, which LOCKS OUT the installed job',
+    help: 'for a CronJob: rebind its role to this namespace or audience, which LOCKS OUT the installed job',
     needs: 'namespace',
   },
 } as const
 
-/** For a command that runs until it is stopped. */
+/** The `--schedule` option for commands that run until they are stopped. */
 export const SERVICE_OPTION = {
-  help: 'do nothing now; write a sandboxed service that runs this command',
+  help: 'write a sandboxed service for this command instead of running now',
   choices: ['systemd'],
 } as const
 
@@ -65,7 +67,10 @@ function withoutSchedule(args: readonly string[]): string[] {
   )
 }
 
-/** Returns the exit status. Its modules load here, because `--help` loads this file. */
+/**
+ * Writes the timer's files, prints the install command and returns the exit status. Modules are imported lazily,
+ * because `--help` loads this file.
+ */
 export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions, screen: Screen): Promise<number> {
   const { shellQuote } = await import('../airflow/index.ts')
   const { openHub, shown } = await import('../core/runtime/open-hub.ts')
@@ -86,21 +91,21 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
     kubernetes: `kubectl apply ${paths.map((path) => `-f ${path}`).join(' ')}`,
   }[schedule]
   if (written.warning !== undefined) screen.warn(written.warning)
-  for (const file of written.kept) screen.say(`the file had another text, which is now in ${shown(file)}`)
+  for (const file of written.kept) screen.say(`the file had different contents, which were saved to ${shown(file)}`)
   const { variables = [] } = job
   for (const note of notes) screen.say(note)
   if (variables.length > 0)
     screen.warn(
-      `the timer fails without ${variables.join(' and ')}`,
-      `before you install it, set them in ${schedule === 'kubernetes' ? `the Secret ${name}` : `${variablesFile(name)}, with mode 0600`}`,
+      `the timer will fail without ${variables.join(' and ')}`,
+      `before you install the timer, set each variable in ${schedule === 'kubernetes' ? `the Secret ${name}` : `${variablesFile(name)}, with mode 0600`}`,
     )
-  screen.say(`it runs every ${every} once it is installed:`)
+  screen.say(`to install the timer, which runs every ${every}:`)
   screen.print(install)
   screen.document({ ...written, every, install })
   return 0
 }
 
-/** Like `writeSchedule`, for a service. `hub` is undefined for a command that reads no plenum.yaml. */
+/** Like `writeSchedule`, but writes a service. `hub` is undefined for a command that does not read plenum.yaml. */
 export async function writeService(
   hub: OpenHub | undefined,
   job: ServiceJob,
@@ -111,7 +116,7 @@ export async function writeService(
   const { shown } = await import('../core/runtime/open-hub.ts')
   const { scheduleService } = await import('../core/schedule/write.ts')
   const { variablesFile } = await import('../core/schedule/timer.ts')
-  // `--trust` writes to the configuration folder, which is read-only in the sandbox.
+  // Drop `--trust`, because it writes to the configuration folder, which is read-only in the sandbox.
   const args = withoutSchedule(screen.argv).filter((word) => word !== '--trust')
   const written = scheduleService(hub, { ...job, program: process.argv.slice(0, 2), args }, processEnv)
   const { name } = written
@@ -120,13 +125,16 @@ export async function writeService(
   const install = `sudo install -m 644 ${files} /etc/systemd/system/ && sudo systemctl enable --now ${name}.service`
   if (written.warning !== undefined) screen.warn(written.warning)
   if (process.getuid?.() === 0)
-    screen.warn('the service runs as root, like this command', 'run this as the user that the service should have')
+    screen.warn(
+      'the service will run as root, because this command was run as root',
+      'run this command as the user that the service should run as',
+    )
   if (variables.length > 0)
     screen.warn(
-      `the unit holds no secret, so it lacks ${variables.join(', ')}`,
-      `before you start it, set each in ${variablesFile(name)}, with mode 0600`,
+      `${variables.join(', ')} must be set separately, because secrets are not written to the unit file`,
+      `before you start the service, set each variable in ${variablesFile(name)}, with mode 0600`,
     )
-  for (const file of written.kept) screen.say(`the previous unit is now in ${shown(file)}`)
+  for (const file of written.kept) screen.say(`the previous unit file was saved to ${shown(file)}`)
   screen.say('to install and start the service:')
   screen.print(install)
   screen.document({ ...written, variables, install })

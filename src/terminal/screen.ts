@@ -1,14 +1,16 @@
 /**
- * Prints everything that the command line shows, and decides where it goes and how it looks.
+ * Prints all command-line output, and decides where it goes and how it looks.
  *
- * Rules: only data goes to stdout, everything else to stderr. With `--json` stdout has exactly one document, also if
- * the command fails. There is no colour in a pipe, with NO_COLOR or with `--no-color`. Messages start in lower case and
- * have no full stop, and every refusal has a hint. The code comes after the message, because people read the message
- * first and only look the code up. No secret value passes through here: callers hold `Sensitive`, which prints as a
- * mask.
+ * Rules:
+ * - Only data goes to stdout. Everything else goes to stderr.
+ * - With `--json`, stdout contains exactly one document, even if the command fails.
+ * - There is no colour in a pipe, with NO_COLOR or with `--no-color`.
+ * - Messages start in lower case and have no final period, and every error has a hint.
+ * - The error code follows the message, because users read the message first and need the code only for lookups.
+ * - No secret value passes through this module: callers hold `Sensitive` values, which print as a mask.
  *
- * Invariant: no text can control the terminal or give CI a command, except through `verbatim`. A warning or an error is
- * one line. Elsewhere line feeds are kept, so callers pass a name through `visible` to keep it on its line.
+ * Invariant: only `verbatim` can emit text that controls the terminal or issues a CI command. A warning or error is
+ * always one line. Other output keeps its line feeds, so callers pass names through `visible` to keep them on one line.
  */
 import type { Paint } from '../core/plan/index.ts'
 import { githubAnnotation } from '../base/findings/index.ts'
@@ -28,41 +30,44 @@ export interface ScreenOptions {
   readonly quiet?: boolean
   /** False with `--no-color`. */
   readonly color: boolean
-  /** As in `Screen`. Default: commands in texts are not changed. */
+  /** See `Screen.calls`. By default, text is returned unchanged. */
   readonly calls?: (text: string) => string
 }
 
-/** The output of one command. Operations report to it, and ask the person at the terminal through it. */
+/** The output of one command. Operations report their events to it and prompt the user through it. */
 export interface Screen extends Observer, Messages {
-  /** What follows `plenum` on the command line. */
+  /** The command-line arguments after `plenum`. */
   readonly argv: readonly string[]
   readonly json: boolean
-  /** Colours of stdout. */
+  /** Colours for stdout. */
   readonly paint: Paint
-  /** Colours of stderr: for `say`. */
+  /** Colours for stderr, for use with `say`. */
   readonly newsPaint: Paint
   /**
-   * Adds the options for the chosen hub and environment to commands that a text names (`callsOfHub`). All methods but
-   * `print` do so themselves.
+   * Adds the options for the selected hub and environment to any `plenum` commands mentioned in `text` (see
+   * `callsOfHub`). All output methods except `print` do this automatically.
    */
   calls(text: string): string
   /** Prints data to stdout, with control characters escaped. Prints nothing with `--json`: use `document` for that. */
   print(text: string): void
-  /** Like `print`, but escapes nothing: for a value or the content of a file that the user asked for. */
+  /** Like `print`, but without escaping. Use it for a value or file contents that the user requested. */
   verbatim(text: string): void
-  /** Prints the one JSON document of `--json`. */
+  /** Prints the command's single JSON document if `--json` is set. */
   document(value: unknown): void
-  /** Prints a message to stderr; nothing with `-q`. */
+  /** Prints a message to stderr, unless `-q` is set. */
   say(text: string): void
-  /** Prints a finding to stderr, also with `-q`, and without a prefix. */
+  /** Prints a finding to stderr without a prefix, even with `-q`. */
   insist(text: string): void
-  /** Prints every problem to stderr. With `--json` also prints the document, unless the command has printed one. */
+  /**
+   * Prints every problem to stderr. With `--json`, also prints an error document unless the command has already printed
+   * a document.
+   */
   failure(failure: Failure): void
-  /** Whether there is a person at the terminal who can be asked. */
+  /** Whether the command runs in a terminal and can prompt the user. */
   readonly interactive: boolean
 }
 
-/** Further lines are indented by this, to align with the text after `plenum: `. */
+/** The indent for continuation lines, which aligns them with the text after `plenum: `. */
 const INDENT = ' '.repeat('plenum: '.length)
 
 export function createScreen(options: ScreenOptions): Screen {
@@ -77,7 +82,7 @@ export function createScreen(options: ScreenOptions): Screen {
     if (hint !== undefined) for (const line of hint.split('\n')) toStderr(`${INDENT}${line}`)
   }
   const replacer = (key: string, value: unknown) => {
-    // Options carry the environment, with its secrets. A result that repeats its options must not print it.
+    // Options include the process environment, which contains secrets. Omit it in case a result includes its options.
     if (value === io.env) return undefined
     return key === 'hint' && typeof value === 'string' ? calls(value) : value
   }
@@ -133,7 +138,7 @@ export function createScreen(options: ScreenOptions): Screen {
   return screen
 }
 
-/** For text that goes nowhere near a terminal, and for tests. */
+/** A `Paint` without colours, for tests and for text that is not printed to a terminal. */
 export const PLAIN: Paint = paintFor(false)
 
 function supportsColor({ env, stdout }: Io): boolean {

@@ -1,12 +1,13 @@
 /**
- * Describes each event of `plenum server` for its log: level, text and facts. Pure.
+ * Converts each `plenum server` event into a log line: level, text and fields (`facts`). Pure.
  *
- * Invariant (S10): a fact is a name, a number or a place on this machine. No event has anything that a client sent.
+ * Invariant (S10): a field is only ever a name, a number or a location on this machine. No event contains data that a
+ * client sent.
  */
 import type { Flaw, LogLevel, ServerEvent } from '../server/index.ts'
 import { placesOf, reasonOf } from './error-reason.ts'
 
-/** Events of the server, and those of the command that runs it. */
+/** Events from the server and from the command that runs it. */
 export type ServingEvent =
   | ServerEvent
   | { readonly kind: 'started'; readonly version: string; readonly initialized: boolean; readonly sealed: boolean }
@@ -19,14 +20,14 @@ export type ServingEvent =
   | { readonly kind: 'pid-file-left'; readonly path: string; readonly error: unknown }
   | { readonly kind: 'lines-lost'; readonly count: number }
 
-/** The parts of the server that have a log level, with Vault's names if Vault has the same part. */
+/** The server modules that have their own log level. They use Vault's names where Vault has the same module. */
 export const MODULES = ['core', 'audit', 'listener', 'expiration', 'server'] as const
 
 export type Fact = string | number | boolean | readonly string[]
 
 export interface LogEvent {
   readonly level: LogLevel
-  /** Which part of the server. */
+  /** The server module that the event comes from. */
   readonly module: (typeof MODULES)[number]
   readonly text: string
   readonly facts: Readonly<Record<string, Fact>>
@@ -45,39 +46,39 @@ function say(
 }
 
 const REFUSED: Readonly<Record<Flaw, string>> = {
-  framing: 'refused data that is not HTTP, and closed the connection',
-  tls: 'a TLS handshake failed',
-  late: 'refused a request that did not arrive in time',
-  resets: 'closed an HTTP/2 connection that was reset again and again',
-  source: 'refused a request because of its X-Forwarded-For, or because it has none',
-  method: 'refused a request because of its method',
-  path: 'refused a request because of its path, which is malformed',
-  token: 'refused a request because of its token header, which is malformed',
-  query: 'refused a request because of its query, which is malformed',
-  body: 'refused a request because of its body, which is malformed or too large',
+  framing: 'rejected non-HTTP data and closed the connection',
+  tls: 'TLS handshake failed',
+  late: 'rejected a request that did not arrive in time',
+  resets: 'closed an HTTP/2 connection after repeated resets',
+  source: 'rejected a request because its X-Forwarded-For header is missing or not allowed',
+  method: 'rejected a request with an unsupported method',
+  path: 'rejected a request with a malformed path',
+  token: 'rejected a request with a malformed token header',
+  query: 'rejected a request with a malformed query',
+  body: 'rejected a request with a malformed or oversized body',
 }
 
 const TELLERS: Describers = {
   started: ({ version, initialized, sealed }) => say('info', 'server', 'started', { version, initialized, sealed }),
   stopping: () => say('info', 'server', 'stopping'),
-  hangup: () => say('info', 'server', 'SIGHUP: audit logs are reopened, certificates and the log level are read again'),
-  'tls-renewed': ({ address }) =>
-    say('info', 'listener', 'serves the certificate that is in its file now', { address }),
+  hangup: () => say('info', 'server', 'SIGHUP: reopening audit logs and reloading certificates and the log level'),
+  'tls-renewed': ({ address }) => say('info', 'listener', 'reloaded the TLS certificate', { address }),
   'tls-kept': ({ address, reason }) =>
-    say('error', 'listener', `keeps its old certificate, the new one cannot be used: ${reason}`, { address }),
+    say('error', 'listener', `cannot use the new TLS certificate, keeping the old one: ${reason}`, { address }),
   'configuration-kept': ({ reason }) =>
-    say('error', 'server', `the new configuration cannot be read, the old one still applies: ${reason}`),
+    say('error', 'server', `cannot read the new configuration, keeping the old one: ${reason}`),
   'restart-needed': ({ what }) => say('warn', 'server', `${what} changed in the configuration: restart the server`),
   'pid-file-left': ({ path, error }) =>
-    say('warn', 'server', `the file of the process id cannot be removed: ${reasonOf(error)}`, { path }),
-  'lines-lost': ({ count }) => say('warn', 'server', 'log lines were dropped because nobody read them', { count }),
+    say('warn', 'server', `cannot remove the PID file: ${reasonOf(error)}`, { path }),
+  'lines-lost': ({ count }) =>
+    say('warn', 'server', 'dropped log lines because the log output was not being read', { count }),
   listening: ({ address, tls }) => say('info', 'listener', 'listening', { address, tls }),
   initialized: ({ shares, threshold }) => say('info', 'core', 'initialized', { shares, threshold }),
   'unseal-progress': ({ progress, threshold }) =>
-    say('debug', 'core', 'a share of the unseal key was given', { progress, threshold }),
+    say('debug', 'core', 'received an unseal share', { progress, threshold }),
   unsealed: () => say('info', 'core', 'unsealed'),
   sealed: () => say('info', 'core', 'sealed'),
-  'mount-made': ({ path, type }) => say('info', 'core', 'mount made', { path, type }),
+  'mount-made': ({ path, type }) => say('info', 'core', 'mount created', { path, type }),
   'mount-removed': ({ path, type }) => say('info', 'core', 'mount removed', { path, type }),
   'mount-moved': ({ from, to }) => say('info', 'core', 'mount moved', { from, to }),
   'audit-enabled': ({ path, type }) => say('info', 'audit', 'audit device enabled', { path, type }),
@@ -88,34 +89,39 @@ const TELLERS: Describers = {
     say(
       'error',
       'audit',
-      `the audit device ${path} cannot write entries; requests that no other device records are refused: ${reasonOf(error)}`,
+      `audit device ${path} cannot write entries, so requests are rejected unless another device records them: ${reasonOf(error)}`,
       { path },
     ),
   'audit-recovered': ({ path, refused }) =>
-    say('warn', 'audit', `the audit device ${path} writes entries again; what it missed is not in its log`, {
-      path,
-      refused,
-    }),
+    say(
+      'warn',
+      'audit',
+      `audit device ${path} has recovered; requests made during the failure are missing from its log`,
+      {
+        path,
+        refused,
+      },
+    ),
   'audit-notice': ({ severity, text }) => say(severity, 'audit', text),
   'login-refused': ({ mount, role, secretId }) =>
     say(
       'warn',
       'core',
       secretId === 'expired'
-        ? `a login of role ${role} was refused: its secret_id has expired`
-        : `a login of role ${role} was refused: its secret_id is wrong, was destroyed, or has no uses left`,
+        ? `login failed for role ${role}: the secret_id has expired`
+        : `login failed for role ${role}: the secret_id is wrong, was destroyed, or has no uses left`,
       { mount },
     ),
   'login-locked': ({ mount, role, seconds }) =>
     say(
       'warn',
       'core',
-      `${role === '' ? 'a user' : `role ${role}`} is locked after too many failed logins, and opens again in ${seconds} s`,
+      `${role === '' ? 'a user' : `role ${role}`} is locked out for ${seconds} s after too many failed logins`,
       { mount },
     ),
-  'tokens-expired': ({ count }) => say('debug', 'expiration', 'expired tokens were removed', { count }),
+  'tokens-expired': ({ count }) => say('debug', 'expiration', 'removed expired tokens', { count }),
   'slow-request': ({ requestId, operation, mount, milliseconds }) =>
-    say('debug', 'core', 'a request took long', { request_id: requestId, operation, mount, milliseconds }),
+    say('debug', 'core', 'slow request', { request_id: requestId, operation, mount, milliseconds }),
   'request-malformed': ({ flaw, status, code, address, untold }) =>
     say(flaw === 'late' ? 'debug' : 'info', 'listener', REFUSED[flaw], {
       ...(status === 0 ? {} : { status }),
@@ -134,14 +140,17 @@ export function logEventOf(event: ServingEvent): LogEvent {
   return (TELLERS[event.kind] as Describer<ServingEvent>)(event)
 }
 
-/** Many events may have one cause, such as a full disk. Returns true for the first of them, and then once a minute. */
+/**
+ * Returns a filter that lets the same error through at most once a minute, because one cause, such as a full disk, may
+ * produce many events.
+ */
 export function onceAMinute(now: () => number): (news: LogEvent) => boolean {
   const told = new Map<string, number>()
   return ({ level, text }) => {
     if (level !== 'error') return true
     const time = now()
     if (time - (told.get(text) ?? Number.NEGATIVE_INFINITY) < QUIET_MS) return false
-    // Old texts are removed, so that the map does not grow for as long as the server runs.
+    // Remove expired messages, so that the map does not keep growing while the server runs.
     for (const [old, at] of told) if (time - at >= QUIET_MS) told.delete(old)
     told.set(text, time)
     return true

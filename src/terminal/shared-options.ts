@@ -1,47 +1,47 @@
-/** Options that commands of several features take. */
+/** Options shared by the commands of several features. */
 
-export const YES = { '-y, --yes': 'do it without asking' } as const
+export const YES = { '-y, --yes': 'skip the confirmation prompt' } as const
 
-/** Its values go to `findAuditLogs`. */
+/** The `--audit-log` option. Pass its values to `findAuditLogs`. */
 export const AUDIT_LOG = {
   '--audit-log <path>': {
-    help: "a node's audit file or its folder; rotated files beside it are read too",
+    help: "a node's audit log file or folder; rotated files next to it are read too",
     repeat: true,
   },
 } as const
 
-/** Which Airflow database is meant. */
+/** Options that select the Airflow database. */
 export const DATABASE = {
-  '--airflow-home <dir>': 'home of the Airflow whose settings are used (default: AIRFLOW_HOME, else ~/airflow)',
+  '--airflow-home <dir>': 'Airflow home to read settings from (default: AIRFLOW_HOME, or else ~/airflow)',
   '--dsn <url>': {
-    help: 'URL of the database, as SQLAlchemy writes it; better in PLENUM_IMPORT_DSN',
+    help: 'SQLAlchemy URL of the database; prefer setting PLENUM_IMPORT_DSN',
     env: 'PLENUM_IMPORT_DSN',
   },
-  '--fernet-key-file <file>': 'file with the Fernet key, or several with commas between',
-  '--schema <name>': 'PostgreSQL schema of the tables, when it is not the usual one',
+  '--fernet-key-file <file>': 'file with the Fernet key, or several comma-separated keys',
+  '--schema <name>': 'PostgreSQL schema of the tables, if not the default',
   '--write-dsn <url>': {
-    help: 'the same database with a user who may write, to change rows',
+    help: 'URL of the same database with write access, used to change rows',
     env: 'PLENUM_IMPORT_WRITE_DSN',
   },
 } as const
 
-/** Which project an entry goes to. */
+/** Options that assign entries to projects. */
 export const PROJECT_RULES = {
   '--project <rule>': {
-    help: 'PATTERN=PROJECT, or PROJECT for everything that no rule and no map assigns',
+    help: 'PATTERN=PROJECT, or just PROJECT for entries that no rule or map assigns',
     repeat: true,
   },
   '--project-map <file>': 'YAML, JSON or CSV file that maps ids or patterns to projects',
-  '--dags <dir>': 'folder of DAGs: an id that only one subfolder mentions goes to its project',
-  '--holding <project>': { help: 'project for everything that nothing else assigns', default: 'unassigned' },
+  '--dags <dir>': "DAG folder; an id used in only one subfolder is assigned to that subfolder's project",
+  '--holding <project>': { help: 'project for entries that are not otherwise assigned', default: 'unassigned' },
 } as const
 
 export const RELEASE = {
-  '--release <name>': 'the Helm release (default: what the accounts in plenum.yaml suggest, else airflow)',
-  '--namespace <name>': 'its Kubernetes namespace (default: the one in plenum.yaml, else airflow)',
+  '--release <name>': 'Helm release (default: inferred from the service accounts in plenum.yaml, or else airflow)',
+  '--namespace <name>': 'Kubernetes namespace of the release (default: from plenum.yaml, or else airflow)',
 } as const
 
 export const KUBECTL = {
-  '--kubectl': 'use kubectl with its current context, without asking',
-  '--kube-context <name>': 'the same, with this context',
+  '--kubectl': 'use kubectl with its current context, without prompting',
+  '--kube-context <name>': 'use kubectl with this context, without prompting',
 } as const

@@ -1,6 +1,6 @@
 /**
- * Serves `GET /healthz` and `GET /metrics` for `plenum sync` and `plenum monitor`.
- * Every other path or method is refused, and no request body is read.
+ * Serves `GET /healthz` and `GET /metrics` for `plenum sync` and `plenum monitor`. All other paths and methods are
+ * rejected, and request bodies are ignored.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -20,7 +20,7 @@ export interface StatusListener {
 /** @throws {CommandError} 'listen-port-taken' or 'listen-refused' */
 export async function listenForStatus({ host, port }: ListenPlace, status: Status): Promise<StatusListener> {
   const server = createServer((request, response) => answer(request, response, status))
-  // A client that says nothing must not hold a connection for good.
+  // An idle client must not hold a connection forever.
   server.requestTimeout = 10_000
   server.maxConnections = 64
   await listening(server, host, port)
@@ -43,8 +43,9 @@ function listening(server: Server, host: string, port: number): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', (cause) => {
       const isTaken = 'code' in cause && cause.code === 'EADDRINUSE'
-      const message = `cannot listen on ${host}:${port} for /healthz and /metrics: ${isTaken ? 'the port is taken' : cause.message}`
-      const hint = '`--listen 127.0.0.1:9465` takes another place, `--listen none` listens nowhere'
+      const message = `cannot listen on ${host}:${port} for /healthz and /metrics: ${isTaken ? 'the port is in use' : cause.message}`
+      const hint =
+        'choose another address, such as `--listen 127.0.0.1:9465`, or pass `--listen none` to disable the listener'
       reject(new CommandError(isTaken ? 'listen-port-taken' : 'listen-refused', message, { hint, cause }))
     })
     server.listen(port, host, resolve)
@@ -55,7 +56,7 @@ function answer(request: IncomingMessage, response: ServerResponse, status: Stat
   const path = (request.url ?? '').split('?', 1)[0]
   request.resume()
   if (request.method !== 'GET' && request.method !== 'HEAD') {
-    return send(response, 405, 'text/plain; charset=utf-8', 'only GET\n', { Allow: 'GET, HEAD' })
+    return send(response, 405, 'text/plain; charset=utf-8', 'method not allowed: use GET\n', { Allow: 'GET, HEAD' })
   }
   if (path === '/healthz') {
     const health = status.health()
@@ -63,7 +64,7 @@ function answer(request: IncomingMessage, response: ServerResponse, status: Stat
     return send(response, code, 'application/json', `${JSON.stringify(health)}\n`)
   }
   if (path === '/metrics') return send(response, 200, 'text/plain; version=0.0.4; charset=utf-8', status.metrics())
-  return send(response, 404, 'text/plain; charset=utf-8', 'there are /healthz and /metrics\n')
+  return send(response, 404, 'text/plain; charset=utf-8', 'not found: use /healthz or /metrics\n')
 }
 
 function send(

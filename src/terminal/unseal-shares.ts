@@ -1,9 +1,8 @@
 /**
- * Combines unseal shares into the unseal key of a store. The shares come from files, from a pipe, or from the person at
- * the terminal, where they are not shown. They never come from the command line, which every user of the machine can
- * read.
+ * Combines unseal shares into a store's unseal key. Shares come from files, a pipe or a hidden terminal prompt. They
+ * never come from the command line, which every user of the machine can read.
  *
- * Invariant: the same share counts only once. An error about a wrong share names its place, never its text.
+ * Invariant: a duplicate share counts only once. An error about an invalid share reports its location, never its value.
  */
 import { decryptWith, type Identities } from '../base/encryption/index.ts'
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
@@ -17,9 +16,9 @@ import type { Screen } from './screen.ts'
 const STDIN = '-'
 
 /**
- * Reads files that have one share on each line, in hexadecimal or base64, or the output of `vault operator init`. `-`
- * is standard input. Shares that are not needed are ignored.
- * @throws {CommandError} if there are too few shares, or a line is none
+ * Reads shares from files and returns the unseal key. A file contains either one hexadecimal or base64 share per line,
+ * or the output of `vault operator init`. `-` means standard input. Extra shares are ignored.
+ * @throws {CommandError} if there are too few shares, or a line is not a valid share
  */
 export async function keyFromFiles(paths: readonly string[], threshold: number, io: Io): Promise<Buffer> {
   const given = new Quorum()
@@ -32,7 +31,7 @@ export async function keyFromFiles(paths: readonly string[], threshold: number, 
       }
     }
     if (given.progress < threshold)
-      throw wrongShares(`${threshold} different unseal shares are needed, and ${given.progress} were given`)
+      throw wrongShares(`not enough unseal shares: need ${threshold} different shares, got ${given.progress}`)
     return await combined(given)
   } finally {
     given.forget()
@@ -40,8 +39,9 @@ export async function keyFromFiles(paths: readonly string[], threshold: number, 
 }
 
 /**
- * The shares themselves, for a server that combines them. A file may also be a message that `plenum cluster init` wrote.
- * @throws {CommandError} if a line is no share, or no identity opens a message
+ * Reads shares from files and returns them uncombined, for sending to a server. A file may also be an encrypted message
+ * written by `plenum cluster init`.
+ * @throws {CommandError} if a line is not a valid share, or no identity can decrypt a message
  */
 export async function sharesFromFiles(
   paths: readonly string[],
@@ -54,9 +54,13 @@ export async function sharesFromFiles(
     const text = await textOf(path, name, io)
     const clear = /^\s*-----BEGIN /.test(text) ? (await decryptWith(identities, Buffer.from(text)))?.toString() : text
     if (clear === undefined)
-      throw new CommandError('cluster-keys-closed', `${name} is encrypted, and no given key opens it`, {
-        hint: "--identity names the holder's private key",
-      })
+      throw new CommandError(
+        'cluster-keys-closed',
+        `${name} is encrypted and cannot be decrypted with any of the specified keys`,
+        {
+          hint: "pass the share holder's private key with --identity",
+        },
+      )
     if (clear.trim() === '') throw wrongShares(`${name} is empty`)
     for (const { line, share } of sharesIn(clear))
       shares.push(sensitive(shareOf(share, `${name}, line ${line}`).toString('hex')))
@@ -64,15 +68,18 @@ export async function sharesFromFiles(
   return shares
 }
 
-/** Asks for shares until there are enough. @throws {CommandError} if the person cancels */
+/**
+ * Prompts for shares until the threshold is reached, and returns the unseal key.
+ * @throws {CommandError} if the user cancels
+ */
 export async function keyFromTerminal(threshold: number, screen: Screen): Promise<Buffer> {
   const given = new Quorum()
   try {
     while (given.progress < threshold) {
       const number = given.progress + 1
-      const text = await askSecret(`Unseal share ${number} of ${threshold} (not shown)`, screen.io)
+      const text = await askSecret(`Unseal share ${number} of ${threshold} (hidden)`, screen.io)
       try {
-        if (!given.add(shareOf(text.reveal().trim(), `share ${number}`))) screen.warn('that share was given before')
+        if (!given.add(shareOf(text.reveal().trim(), `share ${number}`))) screen.warn('that share was already entered')
       } catch (error) {
         if (!(error instanceof CommandError)) throw error
         screen.warn(error.message)
@@ -84,17 +91,17 @@ export async function keyFromTerminal(threshold: number, screen: Screen): Promis
   }
 }
 
-/** The error for shares that do not give this store's key. */
+/** Builds the error for shares that do not produce this store's key. */
 export function wrongShares(message: string, cause?: unknown): CommandError {
   return new CommandError('unseal-shares', message, {
-    hint: 'give the shares that `operator init` or the last rekey answered (--shares), in hexadecimal or base64, one a line',
+    hint: 'use --shares to pass the shares from `operator init` or the last rekey, in hexadecimal or base64, one per line',
     cause,
   })
 }
 
 async function combined(given: Quorum): Promise<Buffer> {
   const key = await given.combine()
-  if (key === undefined) throw wrongShares('these unseal shares do not belong together')
+  if (key === undefined) throw wrongShares('these unseal shares do not belong to the same key')
   return key
 }
 
@@ -102,19 +109,19 @@ function shareOf(text: string, where: string): Buffer {
   try {
     return decodeShare(text)
   } catch (cause) {
-    throw wrongShares(`${where}: this is no unseal share`, cause)
+    throw wrongShares(`${where}: not a valid unseal share`, cause)
   }
 }
 
 interface WrittenShare {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number
   readonly share: string
 }
 
 /**
- * A share in the output of `vault operator init`. People often keep that whole output, with the root token and advice
- * in it.
+ * Matches a share in the output of `vault operator init`. Users often save that whole output, including the root token
+ * and instructions.
  */
 const PRINTED = /^Unseal Key \d+: *(\S+)$/
 
@@ -133,7 +140,8 @@ const MAX_SHARE_FILE_SIZE = 1024 * 1024
 async function textOf(path: string, name: string, io: Io): Promise<string> {
   const bytes = path === STDIN ? await readStdin(io) : readShareFile(path)
   try {
-    if (bytes.length > MAX_SHARE_FILE_SIZE) throw wrongShares(`${name} is larger than 1 MB: these are no unseal shares`)
+    if (bytes.length > MAX_SHARE_FILE_SIZE)
+      throw wrongShares(`${name} is larger than 1 MB, which is too large for a file of unseal shares`)
     return textWithGaps({ bytes })
   } finally {
     bytes.fill(0)
@@ -153,7 +161,7 @@ function readShareFile(path: string): Buffer {
     return readBytes(path, MAX_SHARE_FILE_SIZE)
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
-    throw new CommandError('unseal-shares', `the file of unseal shares cannot be read: ${why}`, {
+    throw new CommandError('unseal-shares', `cannot read the unseal shares file: ${why}`, {
       hint: systemHint(cause),
       cause,
     })

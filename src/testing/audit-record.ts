@@ -1,65 +1,64 @@
 /**
- * Keeps the audit log of a test server in memory, so that a test can look through it. The audit device is called
- * `memory/`.
+ * Stores a test server's audit log in memory, so that a test can inspect it. The audit device is called `memory/`.
  *
- * Entries are what any audit device writes (values as HMACs), so a test sees what an operator would see. Requests that
- * the test server made itself (seeding, credentials) are left out.
+ * Entries have the same format as for any audit device (values are HMACs), so a test sees what an operator would see.
+ * The test server's own requests (seeding, credentials) are omitted.
  *
- * Invariant: `entries` returns the whole log, or throws. An incomplete log could seem to prove that nobody read a
- * secret.
+ * Invariant: `entries` returns the whole log or throws, because an incomplete log could falsely suggest that a secret
+ * was never read.
  */
 import { TestServerError } from './errors.ts'
 import { matchesPath } from './path-pattern.ts'
 
-/** As Vault writes it; members that are empty are left out. */
+/** An audit log entry in Vault's format. Empty fields are omitted. */
 export interface AuditEntry {
-  /** RFC 3339. */
+  /** An RFC 3339 timestamp. */
   readonly time: string
-  /** Every request has one of each. */
+  /** Every request produces one `request` entry and one `response` entry. */
   readonly type: 'request' | 'response'
-  /** Who asked. For an invalid token it holds only its HMAC; without a token it is missing. */
+  /** The caller. Contains only the token's HMAC if the token is invalid, and is absent if there was no token. */
   readonly auth?: AuditedCaller
   readonly request: {
     readonly id: string
     readonly operation: string
-    /** Without `/v1/`: `secret/data/airflow/connections/x`. */
+    /** The request path without `/v1/`, such as `secret/data/airflow/connections/x`. */
     readonly path: string
     readonly mount_point?: string
     readonly mount_type?: string
-    /** Texts in it are HMACs. */
+    /** The request body, with strings replaced by HMACs. */
     readonly data?: Readonly<Record<string, unknown>>
     readonly remote_address?: string
     readonly remote_port?: number
     readonly [member: string]: unknown
   }
   readonly response?: Readonly<Record<string, unknown>>
-  /** Why it was refused. */
+  /** The reason that the request was rejected. */
   readonly error?: string
 }
 
 export interface AuditedCaller {
   readonly display_name?: string
   readonly policies?: readonly string[]
-  /** After a login through AppRole it has `role_name`. */
+  /** The token's metadata. Includes `role_name` after an AppRole login. */
   readonly metadata?: Readonly<Record<string, string>>
   readonly [member: string]: unknown
 }
 
 export interface AuditFilter {
-  /** Below `/v1/`; `*` at the end matches any ending. Default: every path. */
+  /** The request path without `/v1/`. A trailing `*` matches any suffix. Default: all paths. */
   readonly path?: string | undefined
-  /** Default: both. */
+  /** The entry type to return. Default: both requests and responses. */
   readonly type?: AuditEntry['type'] | undefined
 }
 
-/** The most entries that are kept: some 60 MB. */
+/** The maximum number of entries to store, about 60 MB. */
 const MAX_ENTRIES = 50_000
 
 export class AuditRecord {
   #lines: string[] = []
   #lost = 0
 
-  /** Adds lines of the log. Each line has to be whole. */
+  /** Appends log lines. `text` must contain only complete lines. */
   take(text: string): void {
     for (const line of text.split('\n')) {
       if (line === '') continue
@@ -69,14 +68,14 @@ export class AuditRecord {
   }
 
   /**
-   * The entries, in the order in which they were written.
-   * @throws {TestServerError} 'testing-audit' when there were too many to keep.
+   * Returns the matching entries in the order in which they were written.
+   * @throws {TestServerError} 'testing-audit' if the log exceeded `MAX_ENTRIES`.
    */
   entries({ path = '*', type }: AuditFilter): AuditEntry[] {
     if (this.#lost > 0) {
       throw new TestServerError(
         'testing-audit',
-        `the audit log had ${MAX_ENTRIES} entries and ${this.#lost} more, which were not kept: call clearAuditEntries() on the way`,
+        `the audit log exceeded ${MAX_ENTRIES} entries and dropped ${this.#lost}: call clearAuditEntries() periodically during the test`,
       )
     }
     return this.#lines
@@ -91,5 +90,5 @@ export class AuditRecord {
   }
 }
 
-/** The port that the log has for requests without a socket. */
+/** The remote port that is logged for in-process requests, which have no socket. */
 const IN_PROCESS = 0

@@ -1,6 +1,6 @@
 /**
- * Serves test servers to a program in another language, which sends calls as JSON. docs/testing.md lists them.
- * `python/` is one such program: raise `PROTOCOL` in both with a change that the other side would misread.
+ * Lets a program in another language control test servers by sending JSON calls, which docs/testing.md lists. `python/`
+ * is one such client. Increment `PROTOCOL` on both sides for any incompatible change.
  */
 import { z } from 'zod'
 import { describeFailure } from '../base/findings/failure.ts'
@@ -52,7 +52,7 @@ export class Calls {
     this.#defaultHub = defaultHub
   }
 
-  /** Call it for one line at a time. */
+  /** Handles one JSON call. Must not be called concurrently. */
   async respond(line: string): Promise<Response> {
     try {
       return { result: (await this.#execute(parseCall(line))) ?? null }
@@ -89,7 +89,7 @@ export class Calls {
         return this.#outages.push(server.failNext({ ...request.argument, times: Number.POSITIVE_INFINITY })) - 1
       case 'endOutage': {
         const outage = this.#outages[request.argument]
-        if (outage === undefined) throw invalid('there is no such outage')
+        if (outage === undefined) throw invalid('unknown outage')
         return outage.end()
       }
       case 'auditEntries':
@@ -103,8 +103,8 @@ function parseCall(line: string): z.infer<typeof CALL> {
   try {
     json = JSON.parse(line)
   } catch {
-    // The parser's message would quote the line, which may hold a value.
-    throw invalid('the call is not JSON')
+    // Discard the parser's message, because it quotes the line, which may contain a secret.
+    throw invalid('the call is not valid JSON')
   }
   const parsed = CALL.safeParse(json)
   if (parsed.success) return parsed.data

@@ -1,35 +1,39 @@
 /**
- * The clock of a test server, which a test can move.
+ * A test server's clock, which a test can move.
  *
- * It runs with the system clock until the test moves it for the first time. From then on it stands still between moves,
- * so that nothing expires by itself during a test. The server uses it for everything that it dates or lets expire:
- * tokens, leases, secret-ids, wrapped answers, lockouts, rate limits, deletion times, rotation, the audit log.
+ * The clock follows the system clock until the test first moves it. After that it stays frozen between moves, so that
+ * nothing expires unexpectedly during a test. The server uses it for all timestamps and expiry: tokens, leases, secret
+ * IDs, wrapped responses, lockouts, rate limits, deletion times, rotation and the audit log.
  *
- * Time limits of connections and requests, and those of Airflow, use the clock of the machine instead.
+ * Connection and request timeouts, and Airflow's timeouts, use the system clock instead.
  */
 import { TestServerError } from './errors.ts'
 import { parseDurationSeconds } from '../base/text/duration.ts'
 
 export interface TestClock {
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
   /**
-   * Moves the clock forward by milliseconds, or by a duration as Vault reads it: `90s`, `1h30m`, `7d`. 0 stops the
-   * clock. The server refuses expired things at once; the promise resolves when it has also deleted them.
-   * @throws {TestServerError} 'testing-clock' for a negative number and for text that is not a duration
+   * Moves the clock forward by a number of milliseconds or by a Vault duration such as `90s`, `1h30m` or `7d`. Passing
+   * 0 freezes the clock. The server rejects anything expired immediately, and the promise resolves once it has also
+   * been deleted.
+   * @throws {TestServerError} 'testing-clock' for a negative number or an invalid duration
    */
   advance(by: number | string): Promise<void>
   /**
-   * Sets the clock to a date, to unix milliseconds, or to a text that `Date` reads; also back in time. Resolves as
-   * `advance` does.
-   * @throws {TestServerError} 'testing-clock' for anything else
+   * Sets the clock to a `Date`, Unix milliseconds or a date string. The time may be in the past. Resolves like
+   * `advance`.
+   * @throws {TestServerError} 'testing-clock' for an invalid time
    */
   set(to: Date | number | string): Promise<void>
-  /** Lets the clock run again with the system clock, beginning at the time that it shows. */
+  /** Unfreezes the clock, which continues in real time from its current value. */
   run(): void
 }
 
-/** `system`: the system clock, in unix milliseconds. `onMove`: deletes what has expired after a move. */
+/**
+ * Creates a test clock. `system` returns the system time in Unix milliseconds. `onMove` is called after each move to
+ * delete expired data.
+ */
 export function createClock(system: () => number, onMove: () => Promise<void>): TestClock {
   let stoppedAt: number | undefined
   let ahead = 0
@@ -55,7 +59,7 @@ function millisecondsOf(by: number | string): number {
   const given = typeof by === 'number' ? String(by) : JSON.stringify(by)
   throw new TestServerError(
     'testing-clock',
-    `the clock cannot be moved by ${given}: give milliseconds from 0 on, or a duration such as '90s', '1h30m' or '7d'; use \`set\` to go back`,
+    `cannot advance the clock by ${given}: expected a non-negative number of milliseconds or a duration such as '90s', '1h30m' or '7d'; use \`set\` to go back in time`,
   )
 }
 
@@ -67,6 +71,6 @@ function instantOf(to: Date | number | string): number {
   if (Number.isFinite(time) && Math.abs(time) <= FARTHEST) return time
   throw new TestServerError(
     'testing-clock',
-    `the clock cannot be set to ${typeof to === 'object' ? 'an invalid date' : JSON.stringify(to)}: give a Date, unix milliseconds, or a text such as '2030-01-01T00:00:00Z'`,
+    `cannot set the clock to ${typeof to === 'object' ? 'an invalid date' : JSON.stringify(to)}: expected a Date, Unix milliseconds, or a string such as '2030-01-01T00:00:00Z'`,
   )
 }

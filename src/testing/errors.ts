@@ -1,5 +1,5 @@
 /**
- * The error for a wrong use of the test server. Errors of other parts of Plenum (plenum.yaml, Vault) are thrown
+ * The error for incorrect use of the test server. Errors from other parts of Plenum (plenum.yaml, Vault) are thrown
  * unchanged.
  */
 export type TestServerErrorCode =
@@ -11,7 +11,7 @@ export type TestServerErrorCode =
   | 'testing-role'
   | 'testing-secrets'
 
-/** Its messages name paths, ids and roles, never a value. */
+/** An error from the test server. Its message may contain paths, ids and roles, but never a secret value. */
 export class TestServerError extends Error {
   override readonly name = 'TestServerError'
   readonly code: TestServerErrorCode

@@ -1,39 +1,42 @@
 /**
- * Makes requests fail on purpose, so that a test can show how a program copes with an outage.
+ * Injects request failures, so that a test can check how a program handles an outage.
  *
- * A failure applies to the next requests that match it, as many as `times` says. If several match, the oldest applies.
- * A request that fails here never reaches the server's core or its audit log. Requests that the test server makes
- * itself (credentials, the preparation of `verify`) do not fail.
+ * A failure applies to the next `times` matching requests. If several failures match, the oldest applies. A failed
+ * request never reaches the server's core or its audit log. The test server's own requests (credentials, setup for
+ * `verify`) never fail.
  */
 import type { Fault, FaultSource } from '../server/index.ts'
 import { TestServerError } from './errors.ts'
 import { matchesPath } from './path-pattern.ts'
 
 export interface FailureScope {
-  /** Below `/v1/`: `secret/data/airflow/connections/x`; `*` at the end matches any ending. Default: every path. */
+  /**
+   * The request path without `/v1/`, such as `secret/data/airflow/connections/x`. A trailing `*` matches any suffix.
+   * Default: all paths.
+   */
   readonly path?: string | undefined
-  /** `GET`, `LIST` (also `?list=true`), `POST`, … Default: every one. */
+  /** The HTTP method to match: `GET`, `LIST` (also matches `?list=true`), `POST`, … Default: all methods. */
   readonly method?: string | undefined
-  /** How many requests. Default 1; `Infinity` until `end()`. */
+  /** The number of requests to fail. Default 1. With `Infinity`, requests fail until `end()` is called. */
   readonly times?: number | undefined
 }
 
-/**
- * One of: an error instead of the server's answer, a connection that breaks, or the server's own answer after a delay.
- */
+/** How a request fails: with an error response, a dropped connection, or a delay before the normal response. */
 export type FailureKind =
   | {
-      /** 400 to 599. */
+      /** The HTTP status, from 400 to 599. */
       readonly status: number
-      /** The texts of the body `{"errors": […]}`. Default none, as a load balancer or a sealed standby says it. */
+      /**
+       * The messages for the response body `{"errors": […]}`. Default: none, like a load balancer or a sealed standby.
+       */
       readonly errors?: readonly string[] | undefined
-      /** Delay before the answer, in ms of the machine's clock. Default 0. */
+      /** The delay before the response, in real-time milliseconds. Default 0. */
       readonly delayMs?: number | undefined
       readonly breaks?: undefined
     }
   | {
       readonly breaks: true
-      /** Delay before the connection ends, in ms. Default 0. */
+      /** The delay before the connection is dropped, in milliseconds. Default 0. */
       readonly delayMs?: number | undefined
       readonly status?: undefined
       readonly errors?: undefined
@@ -48,11 +51,11 @@ export type FailureKind =
 
 export type FailureOptions = FailureScope & FailureKind
 
-/** A failure that was asked for. */
+/** A handle to an injected failure. */
 export interface Failure {
-  /** Requests that it has taken. */
+  /** The number of requests that this failure has affected. */
   readonly hits: number
-  /** Ends the failure: it takes no more requests. */
+  /** Ends the failure, so that it affects no further requests. */
   end(): void
 }
 
@@ -68,7 +71,7 @@ export interface Failures {
   readonly source: FaultSource
   /** @throws {TestServerError} 'testing-failure' */
   add(options: FailureOptions): Failure
-  /** Ends all failures, and the delays that are under way. */
+  /** Ends all failures and cancels any delays in progress. */
   close(): void
 }
 
@@ -109,10 +112,11 @@ export function createFailures(): Failures {
 function plan(options: FailureOptions): Planned {
   const { path = '*', method, times = 1, delayMs = 0 } = options
   if (!(times === Number.POSITIVE_INFINITY || (Number.isInteger(times) && times >= 1)))
-    throw refused(`times ${times}: a whole number from 1 on, or Infinity`)
-  if (!(Number.isFinite(delayMs) && delayMs >= 0)) throw refused(`delayMs ${delayMs}: milliseconds from 0 on`)
+    throw refused(`times must be a positive integer or Infinity, got ${times}`)
+  if (!(Number.isFinite(delayMs) && delayMs >= 0))
+    throw refused(`delayMs must be a non-negative number, got ${delayMs}`)
   const fault = faultOf(options)
-  if (fault === undefined && delayMs === 0) throw refused('it does nothing: give status, breaks or delayMs')
+  if (fault === undefined && delayMs === 0) throw refused('specify status, breaks or delayMs')
   const verb = method?.toUpperCase()
   let hits = 0
   let ended = false
@@ -136,13 +140,15 @@ function plan(options: FailureOptions): Planned {
 }
 
 function faultOf({ status, errors = [], breaks }: FailureOptions): Fault | undefined {
-  if (breaks === true && status !== undefined) throw refused('status and breaks: a broken connection has no status')
+  if (breaks === true && status !== undefined)
+    throw refused('status and breaks cannot be combined, because a broken connection has no status')
   if (breaks === true) return { kind: 'break' }
   if (status === undefined) return undefined
-  if (!Number.isInteger(status) || status < 400 || status > 599) throw refused(`status ${status}: 400 to 599`)
+  if (!Number.isInteger(status) || status < 400 || status > 599)
+    throw refused(`status must be from 400 to 599, got ${status}`)
   return { kind: 'answer', reply: { status, body: `${JSON.stringify({ errors })}\n` } }
 }
 
 function refused(what: string): TestServerError {
-  return new TestServerError('testing-failure', `failNext cannot do this: ${what}`)
+  return new TestServerError('testing-failure', `invalid failNext options: ${what}`)
 }

@@ -1,9 +1,9 @@
 /**
- * Reads plenum.yaml for a test, and puts a placeholder in for every value that the test does not give.
+ * Reads plenum.yaml for a test, and substitutes a placeholder for every value that the test does not provide.
  *
- * Invariant: only plenum.yaml itself is read, with the files of projects that have their own; not the process
- * environment, env_files or other files. So a test does the same on every machine, and no developer's password is ever
- * in a test server. A placeholder names the variable or file that the value would come from.
+ * Invariant: only plenum.yaml and the projects' own configuration files are read, never the process environment,
+ * env_files or other files. A test therefore behaves the same on every machine, and a developer's password never ends
+ * up in a test server. Each placeholder contains the name of the variable or file that the value would come from.
  */
 import { statSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
@@ -26,22 +26,25 @@ import { type Json, Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { readBytes } from '../base/text/index.ts'
 import { TestServerError } from './errors.ts'
 
-/** A path or URL of plenum.yaml or its folder; its text (more than one line); or its content as an object. */
+/** A plenum.yaml, specified as the path or URL of the file or its folder, as multi-line YAML text, or as an object. */
 export type HubSource = string | URL | Readonly<Record<string, Json>>
 
 export type Clear = string | Sensitive<string>
 
 /** The values for references in plenum.yaml. */
 export interface HubValues {
-  /** Values for `env` references, by the variable's name. */
+  /** Values for `env` references, keyed by variable name. */
   readonly env?: Readonly<Record<string, Clear | undefined>> | undefined
-  /** Contents for `file` references and `env_files`, as text or bytes, by path: as the hub names it, or absolute. */
+  /**
+   * Contents for `file` references and `env_files`, as text or bytes. Keys are absolute paths, or paths as written in
+   * plenum.yaml.
+   */
   readonly files?: Readonly<Record<string, Clear | Uint8Array>> | undefined
-  /** What a reference gets when its value is not given. Default `placeholder`. */
+  /** Whether a reference without a value gets a placeholder or causes an error. Default `placeholder`. */
   readonly missing?: 'placeholder' | 'error' | undefined
 }
 
-/** A hub that declares nothing, with Airflow's role and the default paths. */
+/** Returns a hub that declares no entries, with Airflow's role and the default paths. */
 export function emptyHub(mount: string): Hub {
   const folder = process.cwd()
   return {
@@ -59,7 +62,7 @@ export function emptyHub(mount: string): Hub {
 
 const HUB_FILE = 'plenum.yaml'
 const NOTHING = { get: () => undefined }
-/** With `unchecked` references, `loadHub` reads nothing but the files of projects. */
+/** File access for `loadHub`. With `unchecked` references, it only reads the projects' configuration files. */
 const PROJECT_FILES: HubFiles = {
   read(path) {
     try {
@@ -71,7 +74,7 @@ const PROJECT_FILES: HubFiles = {
   },
 }
 
-/** @throws {TestServerError} 'testing-hub' with everything that is wrong with it */
+/** Loads and validates the hub. @throws {TestServerError} 'testing-hub' listing all validation errors */
 export function readHub(source: HubSource): Hub {
   const { file, text } = textOf(source)
   const result = loadHub({ file, text, env: NOTHING, files: PROJECT_FILES, references: 'unchecked' })
@@ -81,7 +84,7 @@ export function readHub(source: HubSource): Hub {
 
 function textOf(source: HubSource): { readonly file: string; readonly text: string } {
   if (typeof source === 'string' && source.includes('\n')) return { file: resolve(HUB_FILE), text: source }
-  // JSON is YAML.
+  // JSON is valid YAML.
   if (typeof source === 'object' && !(source instanceof URL))
     return { file: resolve(HUB_FILE), text: JSON.stringify(source, undefined, 2) }
   const path = source instanceof URL ? fileURLToPath(source) : resolve(source)
@@ -94,7 +97,7 @@ function textOf(source: HubSource): { readonly file: string; readonly text: stri
     const why = cause instanceof Error ? cause.message : String(cause)
     throw new TestServerError(
       'testing-hub',
-      `the hub ${file} cannot be read: ${why}. A path is relative to ${process.cwd()}, where this process runs; a URL made with import.meta.url is relative to the test's file`,
+      `cannot read ${file}: ${why}. Paths are relative to the working folder, ${process.cwd()}; for a path relative to the test file, build a URL from import.meta.url`,
       { cause },
     )
   }
@@ -104,9 +107,9 @@ function textOf(source: HubSource): { readonly file: string; readonly text: stri
 }
 
 /**
- * Finds the values of all references, except those to another entry in Vault.
- * @throws {HubReferenceError} when a value is not given and `missing` is `error`, when a given port is not a port, and
- * when given bytes are not text
+ * Resolves all references, except references to another entry in Vault.
+ * @throws {HubReferenceError} if a value is missing and `missing` is `error`, if a port is invalid, or if the provided
+ * bytes are not text
  */
 export function resolveHub(hub: Hub, { env = {}, files = {}, missing = 'placeholder' }: HubValues): ResolvedEntry[] {
   const given = Object.entries(env).flatMap(([name, value]) =>
@@ -143,7 +146,7 @@ function textIn(value: Clear): string {
   return value instanceof Sensitive ? value.reveal() : value
 }
 
-/** In a test nobody is asked: `prompt` is answered with a placeholder. */
+/** Fills `prompt` fields with placeholders, because a test cannot prompt. */
 function filled(resolved: readonly ResolvedEntry[], missing: 'placeholder' | 'error'): ResolvedEntry[] {
   if (missing === 'error') return [...resolved]
   return resolved.map((one) => ({
@@ -157,7 +160,7 @@ function answered({ kind, id }: DeclaredEntry, [name, field]: [string, ResolvedF
   return [name, { kind: 'value', value: placeholder(kind, id, name) }]
 }
 
-/** Names of the variables and files that this field of connections is taken from. */
+/** Returns the names of the variables and files that connections read `field` from. */
 function sourcesOfField(hub: Hub, field: 'port' | 'uri'): Set<string> {
   const names = hub.entries
     .filter(({ kind }) => kind === 'connection')
@@ -173,8 +176,8 @@ function sourceName(reference: Reference | undefined): string[] {
 const PLACEHOLDER_PORT = 65_535
 
 /**
- * The placeholder for a field of an entry: `placeholder-<id>-<field>`, for a variable `placeholder-<key>`, for a port
- * 65535.
+ * Returns the placeholder for an entry's field: `placeholder-<id>-<field>`, or `placeholder-<key>` for a variable, or
+ * 65535 for a port.
  */
 export function placeholder(kind: DeclaredEntry['kind'], id: string, field: string): Sensitive<Json> {
   if (kind === 'connection' && field === 'port') return sensitive(PLACEHOLDER_PORT)

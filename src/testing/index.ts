@@ -1,6 +1,5 @@
 /**
- * Starts a real Vault-compatible server for a test, in the test's own process and within milliseconds. Published as
- * `plenum/testing`.
+ * Starts a real Vault-compatible server for a test, in-process and within milliseconds. Published as `plenum/testing`.
  *
  * ```ts
  * await using server = await startTestServer({ hub: 'plenum.yaml' })
@@ -8,9 +7,9 @@
  * await server.clock.advance('1h')
  * ```
  *
- * The server keeps its data in memory, is unsealed, and listens on a free port of 127.0.0.1. A hub is set up in it as
- * by `plenum apply`, with placeholders for values that the test does not give. The test can move the clock, cause
- * outages and read the audit log. Any number of servers may run at once: they share nothing.
+ * The server stores its data in memory, starts unsealed, and listens on a free port of 127.0.0.1. The hub is set up as
+ * `plenum apply` would do it, with placeholders for values that the test does not provide. The test can move the clock,
+ * cause outages and read the audit log. Servers share no state, so any number can run at once.
  *
  * For tests only: any code in the process can get the root token. A server that is not closed keeps the process alive.
  */

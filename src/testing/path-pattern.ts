@@ -1,6 +1,8 @@
-/** Matches the path of a request against a path that a test gives, below `/v1/`. `*` at its end matches any ending. */
+/**
+ * Matches a request path against a test's path pattern. Both are relative to `/v1/`. A trailing `*` matches any suffix.
+ */
 
-/** Ignores the slash at the end of a path, which a list may have. */
+/** Checks whether `path` matches `pattern`. Ignores a trailing slash, which a list request may have. */
 export function matchesPath(pattern: string, path: string): boolean {
   const wanted = pattern.replace(/^\/?(?:v1\/)?/, '')
   if (wanted.endsWith('*')) return path.startsWith(wanted.slice(0, -1))

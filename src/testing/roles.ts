@@ -1,9 +1,9 @@
 /**
- * The roles of the hub in a test server, by their short names (`airflow`, `project-trading`, `ci`, `sync`, `operator`).
- * For each role there are credentials, a client that logs in with them, and environment variables for a program.
+ * The hub's roles in a test server, by short name (`airflow`, `project-trading`, `ci`, `sync`, `operator`). Each role
+ * provides credentials, a client that logs in with them, and environment variables for a program.
  *
- * Credentials are issued when they are first asked for. `failNext` does not affect that, and `auditEntries` does not
- * show it.
+ * Credentials are issued on first use. Those requests are not affected by `failNext` and do not appear in
+ * `auditEntries`.
  */
 import { BACKEND, backendKwargs } from '../airflow/index.ts'
 import {
@@ -34,7 +34,7 @@ export interface TestCredentials {
 }
 
 /**
- * How long a client keeps trying during an outage: `maxRetries` (default 2, after waits of a second and more),
+ * How long a client retries during an outage: `maxRetries` (default 2, with waits of at least one second) and
  * `timeoutMs`.
  */
 export type Patience = Pick<VaultClientOptions, 'maxRetries' | 'timeoutMs'>
@@ -42,13 +42,13 @@ export type Patience = Pick<VaultClientOptions, 'maxRetries' | 'timeoutMs'>
 export interface RolesOptions {
   readonly hub: Hub
   readonly access: HubAccess
-  /** A client with the root token that uses no sockets. */
+  /** An in-process client with the root token. */
   readonly local: VaultClient
   /** Opens a client that connects to the server. It is closed with the server. */
   readonly open: (tokens: TokenProvider, patience?: Patience) => VaultClient
   readonly address: string
   readonly hasConfigs: boolean
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
 }
 
@@ -71,12 +71,15 @@ export class Roles {
     if (known !== undefined) return known
     const issuing = this.#issue(role)
     this.#credentials.set(role.name, issuing)
-    // A sealed server issues none. Forget the failure, so that the next call tries again.
+    // Issuing fails while the server is sealed. Do not cache the failure, so that the next call tries again.
     issuing.catch(() => this.#credentials.delete(role.name))
     return issuing
   }
 
-  /** Logs in with its first request, and anew when its token has expired. @throws {TestServerError} 'testing-role' */
+  /**
+   * Returns a client that logs in as the role on its first request, and again whenever its token has expired.
+   * @throws {TestServerError} 'testing-role'
+   */
   async clientFor(name: string, patience?: Patience): Promise<VaultClient> {
     const { access, open, now } = this.#options
     const { roleId, secretId } = await this.credentials(name)
@@ -116,14 +119,14 @@ export class Roles {
     const role = roles.find((one) => shortRoleName(one) === name || one.name === name)
     if (role !== undefined) return role
     const names = roles.map(shortRoleName).join(', ')
-    throw new TestServerError('testing-role', `the hub has no role ${JSON.stringify(name)}: there are ${names}`)
+    throw new TestServerError('testing-role', `unknown role ${JSON.stringify(name)}; the hub's roles are: ${names}`)
   }
 
   async #issue({ name }: HubRole): Promise<TestCredentials> {
     const { access, local } = this.#options
     const roleId = await readRoleId(local, access.authMount, name)
     if (roleId === undefined)
-      throw new TestServerError('testing-role', `the role ${name} is no longer in the server: the test removed it`)
+      throw new TestServerError('testing-role', `role ${name} no longer exists on the server: the test removed it`)
     const { secretId } = await generateSecretId(local, access.authMount, name)
     return { roleId, secretId }
   }

@@ -1,7 +1,7 @@
 /**
- * Turns the secrets that a test gives into the data to write to Vault, by path below the mount. Pure.
+ * Converts a test's secrets into the data to write to Vault, keyed by path under the mount. Pure.
  *
- * A connection may have any form that Airflow reads: a URI, its JSON as text, or the same as an object.
+ * A connection may be in any format that Airflow reads: a URI, a JSON string, or the equivalent object.
  */
 import {
   checkConnectionId,
@@ -22,34 +22,44 @@ export type Written = Json | Sensitive<Json> | readonly Written[] | { readonly [
 type WrittenRecord = Readonly<Record<string, Written>>
 
 export interface TestSecrets {
-  /** Connections by conn_id: a URI, Airflow's JSON (`{"conn_type": "http", …}`) as a text, or the same as an object. */
+  /**
+   * Connections by conn_id. Each is a URI, a string of Airflow's JSON (`{"conn_type": "http", …}`), or the equivalent
+   * object.
+   */
   readonly connections?: Readonly<Record<string, string | Sensitive<string> | WrittenRecord>> | undefined
-  /** Variables by key. Text stays as it is, everything else becomes JSON text, for `deserialize_json`. */
+  /**
+   * Variables by key. Strings are stored as they are. Other values are serialized as JSON, for use with
+   * `deserialize_json`.
+   */
   readonly variables?: WrittenRecord | undefined
   /**
-   * Configuration options by the name that Airflow's `*_secret` options give (`sql_alchemy_conn_value`). If there are
-   * any, Airflow's role may also read `airflow/config`.
+   * Configuration options, keyed by the name that Airflow's `*_secret` options refer to (such as
+   * `sql_alchemy_conn_value`). If any are set, Airflow's role may also read `airflow/config`.
    */
   readonly configs?: Readonly<Record<string, string | Sensitive<string>>> | undefined
-  /** The whole data of any other entry, by path below the mount: `projects/trading/exchange`. */
+  /** The complete data of any other entry, keyed by path under the mount, such as `projects/trading/exchange`. */
   readonly kv?: Readonly<Record<string, WrittenRecord>> | undefined
 }
 
 export type EntryData = Sensitive<Record<string, Json>>
 
-/** Where configuration options lie, below the mount. */
+/** The path under the mount where configuration options are stored. */
 export const CONFIG_PATH = 'airflow/config'
 
-/** @throws {TestServerError} 'testing-secrets' @throws {AirflowFormatError} for a connection that cannot be read */
+/**
+ * Returns the data to write for each secret, keyed by path.
+ * @throws {TestServerError} 'testing-secrets'
+ * @throws {AirflowFormatError} for a connection that cannot be parsed
+ */
 export function seedsOf(secrets: TestSecrets, { vault, teams, entries }: Hub): Map<string, EntryData> {
   const { connections = {}, variables = {}, configs = {}, kv = {} } = secrets
   const seeds = new Map<string, EntryData>()
-  // Where teams are apart, what no project declares is for all of them.
+  // With `teams: apart`, an entry that no project declares is shared with all teams.
   const pathOf = (kind: ObjectKind, id: string): string =>
     entries.find((one) => one.kind === kind && one.id === id)?.path ??
     objectPath(vault, kind, id, teams === 'apart' ? SHARED : undefined)
   const add = (path: string, data: EntryData): void => {
-    if (seeds.has(path)) throw refused(path, 'it is given twice: under kv, and as a connection, variable or config')
+    if (seeds.has(path)) throw refused(path, 'specified twice: under kv, and as a connection, variable or config')
     seeds.set(path, data)
   }
   for (const [id, written] of Object.entries(connections)) {
@@ -65,7 +75,8 @@ export function seedsOf(secrets: TestSecrets, { vault, teams, entries }: Hub): M
     add(`${CONFIG_PATH}/${key}`, storedVariable(textOf(value)))
   }
   for (const [path, data] of Object.entries(kv)) {
-    if (path.split('/').includes('')) throw refused(path, 'a path is names joined by "/", without one at either end')
+    if (path.split('/').includes(''))
+      throw refused(path, 'invalid path: expected names separated by "/", with no leading or trailing "/"')
     add(path, sensitive(clearRecord(data)))
   }
   return seeds
@@ -80,7 +91,7 @@ function connectionOf(id: string, written: string | Sensitive<string> | WrittenR
   if (text.reveal().trimStart().startsWith('{')) return parseConnectionJson(id, text)
   const connection = parseUnambiguousUri(id, text)
   if (connection.connType !== '') return connection
-  throw refused(id, 'its URI has no connection type: it begins as http://, postgres://, aws://')
+  throw refused(id, 'the URI must start with a connection type, such as http://, postgres:// or aws://')
 }
 
 function textOf(written: Written): Sensitive<string> {

@@ -1,10 +1,10 @@
 /**
- * Writes a hub and the secrets of a test to the server. It uses the same plan and apply as the command line, so that
- * mounts, policies, roles and entries are those that `plenum apply` makes.
+ * Writes a test's hub and secrets to the server. It uses the same plan and apply code as the CLI, so the mounts,
+ * policies, roles and entries match what `plenum apply` creates.
  *
- * If a test gives a secret that the hub declares, its values replace the references in plenum.yaml. Secrets that Plenum
- * would not write (sources of `vault` references, `external` entries, anything that the hub does not declare) are
- * written first, as if somebody else had done it.
+ * If a test provides a secret that the hub declares, its values replace the references in plenum.yaml. Secrets that
+ * Plenum would not write (sources of `vault` references, `external` entries, undeclared entries) are written first, as
+ * if by another user.
  */
 import { randomBytes } from 'node:crypto'
 import { applyPlan, readActual } from '../core/apply/index.ts'
@@ -29,14 +29,14 @@ export interface Seed {
   readonly hub: Hub
   readonly access: HubAccess
   readonly resolved: readonly ResolvedEntry[]
-  /** The data of each secret, by path below the mount. */
+  /** The data of each secret, keyed by path under the mount. */
   readonly secrets: ReadonlyMap<string, EntryData>
   readonly missing: 'placeholder' | 'error'
 }
 
 /**
- * Seeds the server. `client` has the root token.
- * @throws {TestServerError} 'testing-hub' with everything that could not be made
+ * Seeds the server. `client` must have the root token.
+ * @throws {TestServerError} 'testing-hub' listing everything that could not be created
  */
 export async function seedServer(
   client: VaultClient,
@@ -55,7 +55,7 @@ export async function seedServer(
 
 const AT_ONCE = 32
 
-/** Writes secrets to a server that is seeded, and to the copies that other teams read. */
+/** Writes secrets to an already seeded server, including the copies that other teams read. */
 export async function putSecrets(client: VaultClient, hub: Hub, secrets: Seed['secrets']): Promise<void> {
   for (const [original, data] of secrets) {
     for (const path of [original, ...(hub.entries.find((one) => one.path === original)?.copies ?? [])]) {
@@ -65,7 +65,7 @@ export async function putSecrets(client: VaultClient, hub: Hub, secrets: Seed['s
   }
 }
 
-/** Does what `plenum apply` does. */
+/** Plans and applies the hub, like `plenum apply`. */
 async function applyToServer(
   client: VaultClient,
   hub: Hub,
@@ -89,14 +89,14 @@ async function applyToServer(
     .map(({ address, error, reason, status }) => `${address}: ${error?.message ?? reason ?? status}`)
   const problems = [...failures, ...leftAlone(plan)]
   if (problems.length > 0)
-    throw new TestServerError('testing-hub', `the hub ${hub.name} cannot be set up:\n${problems.join('\n')}`)
+    throw new TestServerError('testing-hub', `cannot set up hub ${hub.name}:\n${problems.join('\n')}`)
 }
 
 function leftAlone({ blocked, drifted, missing }: Plan): string[] {
   return [
     ...blocked.map(({ address, text, hint }) => `${address}: ${text}; ${hint}`),
-    ...drifted.map(({ address, reason }) => `${address}: differs from what is declared (${reason})`),
-    ...missing.map((address) => `${address}: declared as external: give it in \`secrets\``),
+    ...drifted.map(({ address, reason }) => `${address}: differs from its declaration (${reason})`),
+    ...missing.map((address) => `${address}: declared as external, so it must be provided in \`secrets\``),
   ]
 }
 
@@ -108,7 +108,7 @@ function withSecret(one: ResolvedEntry, secrets: ReadonlyMap<string, EntryData>)
   return { ...one, fields: new Map(fields) }
 }
 
-/** Adds placeholders for external entries and sources of `vault` references that are not given. */
+/** Adds placeholders for the external entries and `vault` reference sources that the test does not provide. */
 function addPlaceholders(
   others: Map<string, EntryData>,
   hub: Hub,
@@ -130,7 +130,7 @@ function addPlaceholders(
     for (const [name, field] of fields) {
       if (field.kind !== 'vault') continue
       const kind = kindAt(hub, field.path)
-      // The source of a port has to hold a valid port.
+      // The source of a port field must contain a valid port.
       const value = entry.kind === 'connection' && name === 'port' ? 'port' : field.field
       add(kind, field.path, field.field, placeholder(value === 'port' ? 'connection' : kind, field.path, value))
     }
@@ -149,7 +149,7 @@ function kindAt({ vault }: Hub, path: string): DeclaredEntry['kind'] {
   return path.startsWith(`${vault.variables}/`) ? 'variable' : 'secret'
 }
 
-/** Lets Airflow's role read the configuration options that a test gives. The policies of a hub do not include them. */
+/** Lets Airflow's role read the test's configuration options, which a hub's policies do not cover. */
 export async function allowConfigs(client: VaultClient, hub: Hub, access: HubAccess): Promise<void> {
   await writePolicy(
     client,

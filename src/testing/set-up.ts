@@ -1,7 +1,6 @@
 /**
- * Sets up a hub and secrets in a test server, with the roles that may read them, and verifies the hub. This file is
- * only loaded when a test gives a hub or secrets: other test servers start faster without the code that reads
- * plenum.yaml.
+ * Sets up a hub, secrets and their roles in a test server, and verifies the hub. This file is loaded only if a test
+ * provides a hub or secrets, so that other test servers start faster without the plenum.yaml parser.
  */
 import { accessOf } from '../hub/index.ts'
 import { enableSecretsEngine, type VaultClient } from '../vault/index.ts'
@@ -24,7 +23,7 @@ export interface Equipment {
   verify(roles: Roles): Promise<VerifyReport>
 }
 
-/** Sets up the hub and the secrets. `local` is a client with the root token. */
+/** Sets up the hub and the secrets. `local` must have the root token. */
 export async function setUpServer(local: VaultClient, options: EquipOptions): Promise<Equipment> {
   const { secrets = {}, mount, missing = 'placeholder' } = options
   const hub = options.hub === undefined ? emptyHub(mount ?? 'secret') : readHub(options.hub)

@@ -1,4 +1,4 @@
-/** Starts a test server, and closes it. Its features (clock, failures, audit entries, roles) have their own files. */
+/** Starts and closes a test server. The clock, failures, audit entries and roles are implemented in their own files. */
 import { sensitive, type Sensitive } from '../base/sensitive/index.ts'
 import { type Core, type LocalServer, startServer } from '../server/index.ts'
 import { enableSecretsEngine, staticToken, type TokenProvider, VaultClient } from '../vault/index.ts'
@@ -12,90 +12,96 @@ import type { Patience, TestCredentials } from './roles.ts'
 
 export interface TestServerOptions extends EquipOptions {
   /**
-   * The hub to set up, as `plenum apply` does: a path or URL of plenum.yaml or its folder, its text, or an object.
-   * Nothing else of the machine is read. Default: none.
+   * The hub to set up, as `plenum apply` would: the path or URL of plenum.yaml or its folder, YAML text, or an object.
+   * Nothing else is read from this machine. Default: none.
    */
   readonly hub?: EquipOptions['hub']
   /**
-   * Secrets in addition to those of the hub, or in place of them. Without a hub, Airflow's role is created for them.
+   * Secrets that add to or replace those of the hub. Without a hub, Airflow's role is created so that it can read them.
    */
   readonly secrets?: EquipOptions['secrets']
-  /** The KV version 2 mount to create; `null` creates none. Default `secret`; with a hub, only the hub's own mount. */
+  /**
+   * The KV version 2 mount to create, or `null` for none. Default: `secret`, or only the hub's own mount if there is a
+   * hub.
+   */
   readonly mount?: string | null | undefined
-  /** Whether `auditEntries` is kept. Default true. */
+  /** Whether to record the audit log for `auditEntries`. Default true. */
   readonly audit?: boolean | undefined
-  /** Default 0: a free one. */
+  /** The port to listen on. Default 0, which picks a free port. */
   readonly port?: number | undefined
-  /** Keeps the store here instead of in memory. */
+  /** A folder in which to store the server's data, instead of in memory. */
   readonly folder?: string | undefined
-  /** A folder in which audit devices may be enabled. */
+  /** A folder in which file audit devices may write their logs. */
   readonly auditFolder?: string | undefined
-  /** The time that `clock` follows until it is moved, in unix milliseconds. Default: the system clock. */
+  /** The time source that `clock` follows until it is moved, in Unix milliseconds. Default: the system clock. */
   readonly now?: (() => number) | undefined
 }
 
 export interface TestServer {
-  /** `http://127.0.0.1:41234` */
+  /** The server's URL, such as `http://127.0.0.1:41234`. */
   readonly address: string
   readonly rootToken: Sensitive<string>
-  /** The whole key: one share, threshold one. */
+  /** The complete unseal key. The server has one share and a threshold of one. */
   readonly unsealKey: Buffer
   /** A client with the root token. It is closed with the server. */
   readonly client: VaultClient
   readonly core: Core
   readonly clock: TestClock
   /**
-   * The credentials of a role of the hub: `airflow`, `project-trading`, `ci`, `sync`, `operator`. Each call returns the
-   * same.
+   * Returns the credentials of one of the hub's roles, such as `airflow`, `project-trading`, `ci`, `sync` or
+   * `operator`. Repeated calls return the same credentials.
    * @throws {TestServerError} 'testing-role' for an unknown role
    */
   credentials(role: string): Promise<TestCredentials>
   /**
-   * A client that logs in as this role, and again when its token has expired. Closed with the server.
-   * @throws as `credentials`
+   * Returns a client that logs in as this role, and logs in again when its token expires. It is closed with the server.
+   * @throws the same errors as `credentials`
    */
   clientFor(role: string, patience?: Patience): Promise<VaultClient>
   /**
-   * Environment variables for a program that runs as this role, with secrets in clear. For `airflow`: the settings of
-   * its VaultBackend. For any other role: VAULT_ADDR, and a new token in VAULT_TOKEN. Without a role: the same with the
-   * root token.
-   * @throws as `credentials`
+   * Returns the environment variables for a program that runs as this role, with secrets in plaintext. For `airflow`,
+   * they configure its VaultBackend. For any other role, they are VAULT_ADDR and a new VAULT_TOKEN. Without a role,
+   * VAULT_TOKEN is the root token.
+   * @throws the same errors as `credentials`
    */
   env(role?: string): Promise<Record<string, string>>
   /**
-   * Adds or replaces secrets, given as in the option `secrets`.
-   * @throws {TestServerError} 'testing-secrets'; 'testing-role' without `hub` and `secrets`
+   * Adds or replaces secrets, in the same format as the `secrets` option.
+   * @throws {TestServerError} 'testing-secrets', or 'testing-role' if the server was started without `hub` or `secrets`
    */
   put(secrets: Parameters<Equipment['put']>[0]): Promise<void>
   /**
-   * Does what `plenum verify` does: makes every look-up of the hub as Airflow and the projects make it.
-   * @throws {TestServerError} 'testing-role' without `hub` and `secrets`
+   * Runs the checks of `plenum verify`: performs every lookup in the hub the way Airflow and the projects would.
+   * @throws {TestServerError} 'testing-role' if the server was started without `hub` or `secrets`
    */
   verify(): Promise<VerifyReport>
   /**
-   * The audit entries of requests over the network, since the server started or the entries were cleared.
+   * Returns the audit entries for network requests since the server started or the entries were last cleared.
    * @throws {TestServerError} 'testing-audit'
    */
   auditEntries(filter?: AuditFilter): AuditEntry[]
   clearAuditEntries(): void
   /**
    * Makes the next matching requests fail.
-   * @throws {TestServerError} 'testing-failure' for options that make no sense
+   * @throws {TestServerError} 'testing-failure' for invalid options
    */
   failNext(failure: FailureOptions): Failure
-  /** Seals the server: from now on it answers 503, like a Vault that was restarted. */
+  /** Seals the server. It then responds with 503, like a Vault that was restarted. */
   seal(): Promise<void>
   unseal(): Promise<void>
-  /** Closes clients, listener and store; requests under way are answered. A second time does nothing. */
+  /**
+   * Closes the clients, the listener and the store. Requests in progress are completed. Calling it again does nothing.
+   */
   close(): Promise<void>
   [Symbol.asyncDispose](): Promise<void>
 }
 
 /**
+ * Starts a test server.
  * @throws {TestServerError} 'testing-hub', 'testing-secrets'
  * @throws {HubReferenceError} 'hub-unresolved', with `missing: 'error'`
- * @throws {AirflowFormatError} for a connection that cannot be read
- * @throws {ListenError} when `port` is taken
+ * @throws {AirflowFormatError} for a connection that cannot be parsed
+ * @throws {ListenError} if `port` is in use
  */
 export async function startTestServer(options: TestServerOptions = {}): Promise<TestServer> {
   const { folder, auditFolder, now = Date.now, audit = true } = options
@@ -125,7 +131,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
       )
     },
   })
-  if (made === undefined) throw new Error('the server listens before it was made')
+  if (made === undefined) throw new Error('the server started listening before it was set up')
   const { core, address } = server
   const { token, unsealKey, equipment } = made
   const clients: VaultClient[] = []
@@ -137,10 +143,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
   const roles = equipment?.rolesAt({ open, address, now: clock.now })
   const withHub = <T>(there: T | undefined): T => {
     if (there !== undefined) return there
-    throw new TestServerError(
-      'testing-role',
-      'this server has no hub, and so no roles: start it with `hub` or `secrets`',
-    )
+    throw new TestServerError('testing-role', 'this server has no hub or roles: start it with `hub` or `secrets`')
   }
   const shut = async (): Promise<void> => {
     failures.close()
@@ -167,7 +170,10 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     verify: async () => withHub(equipment).verify(withHub(roles)),
     auditEntries(filter = {}) {
       if (audit) return record.entries(filter)
-      throw new TestServerError('testing-audit', 'this server was started with `audit: false`')
+      throw new TestServerError(
+        'testing-audit',
+        'no audit entries are available: this server was started with `audit: false`',
+      )
     },
     clearAuditEntries: () => record.clear(),
     failNext: (failure) => failures.add(failure),
@@ -182,14 +188,14 @@ interface Made {
   readonly token: Sensitive<string>
   readonly unsealKey: Buffer
   /**
-   * A client with the root token that uses no sockets. `failNext` does not affect its requests, and `auditEntries`
-   * leaves them out.
+   * An in-process client with the root token. Its requests are not affected by `failNext` and do not appear in
+   * `auditEntries`.
    */
   readonly local: VaultClient
   readonly equipment: Equipment | undefined
 }
 
-/** Sets the server up, before anyone can connect. */
+/** Initializes, unseals and seeds the server before it accepts connections. */
 async function make(core: Core, server: LocalServer, options: TestServerOptions): Promise<Made> {
   const { keys, rootToken } = await core.initialize({ shares: 1, threshold: 1 })
   const [unsealKey = Buffer.alloc(0)] = keys
@@ -210,7 +216,7 @@ async function make(core: Core, server: LocalServer, options: TestServerOptions)
   return { token, unsealKey, local, equipment: undefined }
 }
 
-/** Turns on an audit device that writes to standard output, which `auditPlace` replaces by the test's `AuditRecord`. */
+/** Enables an audit device that writes to standard output, which `auditPlace` redirects to the test's `AuditRecord`. */
 async function keepAudit(client: VaultClient): Promise<void> {
   await client.request('POST', 'sys/audit/memory', { body: { type: 'file', options: { file_path: 'stdout' } } })
 }

@@ -1,4 +1,4 @@
-/** The service tokens of others, known by their accessors. Batch tokens have none. */
+/** Looks up and revokes service tokens by their accessors. Batch tokens have no accessor. */
 import { mapBounded } from '../base/concurrency/index.ts'
 import { ask, askForKeys, type Reply } from './ask.ts'
 import type { VaultClient } from './client.ts'
@@ -6,18 +6,18 @@ import { VaultError } from './errors.ts'
 
 export interface StoredToken {
   readonly accessor: string
-  /** The request that created it: `auth/userpass/login/admin`, `auth/token/create-orphan`. */
+  /** The API path that created the token, such as `auth/userpass/login/admin` or `auth/token/create-orphan`. */
   readonly path: string
   readonly policies: readonly string[]
   readonly isOrphan: boolean
-  /** Shared by a login's tokens and their children. Empty if there is none. */
+  /** The entity ID, which is shared by a login's tokens and their children. Empty if the token has no entity. */
   readonly entityId: string
   readonly metadata: Readonly<Record<string, string>>
-  /** Unix ms, in whole seconds. */
+  /** The creation time in Unix ms, with one-second precision. */
   readonly createdAt: number
 }
 
-/** All service tokens of the Vault. Needs `sudo`, and one request for each. */
+/** Lists all service tokens in Vault. Requires `sudo`, and sends one request per token. */
 export async function listTokens(client: VaultClient, signal?: AbortSignal): Promise<StoredToken[]> {
   const found = await mapBounded(await listAccessors(client, signal), client.pace, async (accessor) => {
     const data = (await askUnlessEnded(client, 'lookup', accessor, signal))?.body.at('data')
@@ -35,12 +35,12 @@ export async function listTokens(client: VaultClient, signal?: AbortSignal): Pro
   return found.flat()
 }
 
-/** Those of the whole Vault; needs `sudo`. */
+/** Lists the accessors of all service tokens in Vault. Requires `sudo`. */
 export function listAccessors(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
   return askForKeys(client, 'auth/token/accessors', signal)
 }
 
-/** Empty for a token that has ended. */
+/** Returns a token's policies, or an empty list if the token has expired or been revoked. */
 export async function policiesOfAccessor(
   client: VaultClient,
   accessor: string,
@@ -50,7 +50,7 @@ export async function policiesOfAccessor(
   return reply?.body.at('data').at('policies').optional()?.strings() ?? []
 }
 
-/** Ends its children too. Does nothing for a token that has ended. */
+/** Revokes a token and its children. Does nothing if the token has already expired or been revoked. */
 export async function revokeAccessor(client: VaultClient, accessor: string, signal?: AbortSignal): Promise<void> {
   await askUnlessEnded(client, 'revoke', accessor, signal)
 }

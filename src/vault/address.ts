@@ -1,4 +1,4 @@
-/** Checks the address of a Vault server, and throws a VaultUsageError for one that cannot be used. Pure. */
+/** Validates a Vault server address, and throws a VaultUsageError if it is invalid. Pure. */
 import { VaultUsageError } from './errors.ts'
 
 export function parseAddress(address: string | undefined): string {
@@ -7,7 +7,7 @@ export function parseAddress(address: string | undefined): string {
     throw badSetting('address', 'the Vault address must be a URL such as https://vault.example.com:8200')
   }
   if (url.username !== '' || url.password !== '' || url.search !== '' || url.hash !== '') {
-    throw badSetting('address', 'the Vault address may hold no user, password, query or fragment')
+    throw badSetting('address', 'the Vault address must not contain a user name, password, query or fragment')
   }
   return `${url.origin}${url.pathname}`.replace(/\/+$/, '')
 }

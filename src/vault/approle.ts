@@ -1,6 +1,7 @@
 /**
- * AppRole administration: roles, role-ids and secret-ids. `mount` is the path below `auth/`, mostly `approle`. Vault
- * lower-cases role names. The functions for roles serve the methods Kubernetes and JWT as well. For logging in see `login.ts` and `appRoleToken`.
+ * Manages AppRole roles, role IDs and secret IDs. `mount` is the path under `auth/`, usually `approle`. Vault
+ * lower-cases role names. The role functions also work for the Kubernetes and JWT auth methods. For logging in, see
+ * `login.ts` and `appRoleToken`.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { mapBounded } from '../base/concurrency/index.ts'
@@ -12,7 +13,7 @@ import type { VaultRequester } from './requester.ts'
 export interface NewSecretId {
   readonly secretId: Sensitive<string>
   readonly accessor: string
-  /** 0: for ever. */
+  /** The lifetime in seconds. 0 means that the secret ID never expires. */
   readonly ttlSeconds: number
 }
 
@@ -22,7 +23,7 @@ export interface SecretIdInfo {
   readonly createdAt: number
   /** Unix ms; undefined when it does not expire. */
   readonly expiresAt: number | undefined
-  /** Logins left; 0: no limit. */
+  /** The number of logins remaining. 0 means unlimited. */
   readonly usesLeft: number
   readonly metadata: Readonly<Record<string, string>>
 }
@@ -31,7 +32,7 @@ export async function listRoles(client: VaultRequester, mount: string, signal?: 
   return askForKeys(client, `auth/${encodeFolder(mount)}/role`, signal)
 }
 
-/** The role's settings in Vault's own words (`token_policies`, `secret_id_ttl`, ...). */
+/** Returns the role's settings under their Vault API names (`token_policies`, `secret_id_ttl`, ...). */
 export async function readRole(
   client: VaultRequester,
   mount: string,
@@ -42,7 +43,7 @@ export async function readRole(
   return reply.status === 404 ? undefined : reply.body.at('data').record()
 }
 
-/** Creates the role, or changes the given settings of it. */
+/** Creates the role, or updates the specified settings of an existing role. */
 export async function writeRole(
   client: VaultRequester,
   mount: string,
@@ -53,7 +54,7 @@ export async function writeRole(
   await ask(client, 'POST', rolePath(mount, name), { body: settings, signal })
 }
 
-/** Deletes the role with its secret-ids. Does nothing when there is none of that name. */
+/** Deletes the role and its secret IDs. Does nothing if the role does not exist. */
 export async function deleteRole(
   client: VaultRequester,
   mount: string,
@@ -73,7 +74,7 @@ export async function readRoleId(
   return reply.status === 404 ? undefined : reply.body.at('data').at('role_id').string()
 }
 
-/** Logins with the old role-id fail from now on. */
+/** Sets the role ID. Logins with the previous role ID fail afterwards. */
 export async function writeRoleId(
   client: VaultRequester,
   mount: string,
@@ -85,8 +86,8 @@ export async function writeRoleId(
 }
 
 /**
- * After a lost answer this is not sent again, which could leave an unused secret-id behind, unless the cluster had no
- * active node. Throws 'vault-not-found' when there is no such role.
+ * Generates a secret ID. The request is not retried after a lost response (unless the cluster had no active node),
+ * because a retry could leave an unused secret ID behind. Throws 'vault-not-found' if the role does not exist.
  */
 export async function generateSecretId(
   client: VaultRequester,
@@ -94,9 +95,9 @@ export async function generateSecretId(
   name: string,
   options: {
     readonly metadata?: Readonly<Record<string, string>> | undefined
-    /** A shorter life than the role gives it: `60s`. */
+    /** A TTL shorter than the one configured on the role, such as `60s`. */
     readonly ttl?: string | undefined
-    /** The only addresses that may log in with it. */
+    /** Restricts logins with this secret ID to these addresses. */
     readonly cidr?: string | undefined
     readonly signal?: AbortSignal | undefined
   } = {},
@@ -116,7 +117,9 @@ export async function generateSecretId(
   }
 }
 
-/** Undefined when the role has no such secret-id (any more). A missing role is an error. */
+/**
+ * Returns information about a secret ID, or undefined if the role does not have it. Throws if the role does not exist.
+ */
 export async function lookupSecretId(
   client: VaultRequester,
   mount: string,
@@ -128,7 +131,7 @@ export async function lookupSecretId(
   return infoOf(await ask(client, 'POST', `${rolePath(mount, name)}/secret-id/lookup`, { body, signal }))
 }
 
-/** What Vault knows of every secret-id of a role. */
+/** Returns information about every secret ID of a role. */
 export async function listSecretIds(
   client: VaultRequester,
   mount: string,
@@ -161,7 +164,7 @@ function infoOf(reply: Reply): SecretIdInfo | undefined {
   return {
     accessor: data.at('secret_id_accessor').string(),
     createdAt: data.at('creation_time').time(),
-    // Go's zero time, year 1, stands for "never".
+    // Go's zero time (year 1) means that the secret ID never expires.
     expiresAt: expiresAt < 0 ? undefined : expiresAt,
     usesLeft: data.at('secret_id_num_uses').count(),
     metadata: data.at('metadata').stringMap(),

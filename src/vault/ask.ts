@@ -1,6 +1,6 @@
 /**
- * Sends a request and wraps the answer in a `Field`, which checks types. The typed functions of this folder are built
- * on this.
+ * Sends a request and wraps the response in a `Field` for type-checked access. The typed functions in this folder are
+ * built on these helpers.
  */
 import type { VaultRequestOptions } from './client-options.ts'
 import { Field } from './decode.ts'
@@ -9,7 +9,7 @@ import type { VaultRequester } from './requester.ts'
 
 export interface Reply {
   readonly status: number
-  /** The whole body: `reply.body.at('data')`. */
+  /** The whole response body. Use `reply.body.at('data')` for the payload. */
   readonly body: Field
 }
 
@@ -19,22 +19,24 @@ export async function ask(
   path: string,
   options: VaultRequestOptions = {},
 ): Promise<Reply> {
-  const answer = await client.request(method, path, options)
-  return { status: answer.status, body: new Field(answer.body, { method, path, address: client.address }) }
+  const response = await client.request(method, path, options)
+  return { status: response.status, body: new Field(response.body, { method, path, address: client.address }) }
 }
 
-/** Returns the keys of a list. Vault answers an empty list with 404; the result is then an empty array. */
+/**
+ * Returns the keys of a LIST response. Vault responds with 404 for an empty list, which is returned as an empty array.
+ */
 export async function askForKeys(client: VaultRequester, path: string, signal?: AbortSignal): Promise<string[]> {
   const reply = await ask(client, 'LIST', path, { signal })
   return reply.status === 404 ? [] : reply.body.at('data').at('keys').strings()
 }
 
-/** Like `askForKeys`, for a folder of secrets: the names of its children. Names of folders end with `/`. */
+/** Like `askForKeys`, but for a folder of secrets. Returns the names of its children; folder names end with `/`. */
 export async function askForChildren(client: VaultRequester, path: string, signal?: AbortSignal): Promise<string[]> {
   const keys = await askForKeys(client, path, signal)
-  const odd = keys.findIndex((key) => !/^[^/]+\/?$/.test(key))
-  if (odd === -1) return keys
+  const invalid = keys.findIndex((key) => !/^[^/]+\/?$/.test(key))
+  if (invalid === -1) return keys
   const call = { method: 'LIST', path, address: client.address } as const
-  const message = `LIST ${path}: name ${odd} in the answer from ${client.address} is not valid; is this a Vault?`
+  const message = `LIST ${path}: the response from ${client.address} contains an invalid name at index ${invalid}; check that the address points to Vault`
   throw new VaultError('vault-malformed-answer', message, call)
 }

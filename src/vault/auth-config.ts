@@ -1,16 +1,19 @@
-/** The configuration of an auth method such as Kubernetes or JWT. */
+/** Reads and writes the configuration of an auth method such as Kubernetes or JWT. */
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import { encodeFolder } from './path.ts'
 import type { VaultRequester } from './requester.ts'
 
-/** Whether the method at `auth/<mount>` has a configuration. What it says is not looked at. */
+/** Checks whether the auth method at `auth/<mount>` is configured, without validating the configuration. */
 export async function isAuthConfigured(client: VaultRequester, mount: string, signal?: AbortSignal): Promise<boolean> {
   const { status } = await ask(client, 'GET', `auth/${encodeFolder(mount)}/config`, { signal })
   return status !== 404
 }
 
-/** Undefined if the method at `auth/<mount>` has no configuration. Vault leaves its secrets out. */
+/**
+ * Returns the configuration of the auth method at `auth/<mount>`, or undefined if it has none. Vault omits secret
+ * fields.
+ */
 export async function readAuthConfig(
   client: VaultRequester,
   mount: string,
@@ -30,7 +33,7 @@ export async function writeAuthConfig(
   await ask(client, 'POST', `auth/${encodeFolder(mount)}/config`, { body, signal })
 }
 
-/** The role that an OIDC method uses for a login that names none. */
+/** Returns the role that an OIDC auth method uses when a login does not specify one. */
 export async function readDefaultRole(
   client: VaultRequester,
   mount: string,

@@ -1,6 +1,6 @@
 /**
- * Reads the PEM files that VAULT_CACERT, VAULT_CAPATH, VAULT_CLIENT_CERT and VAULT_CLIENT_KEY name, for
- * `VaultClientOptions`. Checks only that they look like PEM; TLS checks the rest when it connects.
+ * Reads the PEM files specified by VAULT_CACERT, VAULT_CAPATH, VAULT_CLIENT_CERT and VAULT_CLIENT_KEY, for use in
+ * `VaultClientOptions`. Only checks that they look like PEM; full validation happens when the TLS connection is opened.
  */
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -19,7 +19,7 @@ export type CertificateFiles = Pick<
   'caCertFile' | 'caCertText' | 'caCertFolder' | 'clientCertFile' | 'clientKeyFile'
 >
 
-/** The settings that name the files, for error messages. */
+/** The names of the settings that specify the files, for use in error messages. */
 export interface CertificateNames {
   readonly caCertFile: string
   readonly clientCertFile: string
@@ -32,7 +32,10 @@ const VARIABLES: CertificateNames = {
   clientKeyFile: 'VAULT_CLIENT_KEY',
 }
 
-/** The CA comes from the file, else the text, else every file below the folder, as in the Vault CLI. */
+/**
+ * Reads the TLS certificates. As in the Vault CLI, the CA comes from the first of these that is set: `caCertFile`,
+ * `caCertText`, or all files under `caCertFolder`.
+ */
 export async function readCertificates(
   files: CertificateFiles,
   names: CertificateNames = VARIABLES,
@@ -52,14 +55,14 @@ async function readAuthorities(files: CertificateFiles, names: CertificateNames)
   const folder = files.caCertFolder
   const found = await reading('VAULT_CAPATH', folder, () => readdir(folder, { recursive: true, withFileTypes: true }))
   const paths = found.filter((entry) => !entry.isDirectory()).map((entry) => join(entry.parentPath, entry.name))
-  if (paths.length === 0) throw unusable('VAULT_CAPATH', folder, 'holds no files')
+  if (paths.length === 0) throw unusable('VAULT_CAPATH', folder, 'contains no files')
   const texts = await Promise.all(paths.sort().map((path) => readPem('VAULT_CAPATH', path)))
   return texts.join('\n')
 }
 
 async function readPem(variable: string, path: string): Promise<string> {
   const text = await reading(variable, path, () => Promise.resolve(textWithGaps({ bytes: readBytes(path) })))
-  if (!text.includes('-----BEGIN ')) throw unusable(variable, path, 'is not in PEM form')
+  if (!text.includes('-----BEGIN ')) throw unusable(variable, path, 'is not a PEM file')
   return text
 }
 

@@ -1,4 +1,4 @@
-/** The options of a `VaultClient`, and of each of its requests. */
+/** Options for a `VaultClient` and for its individual requests. */
 import type { Pace } from '../base/concurrency/index.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import type { Cluster } from './cluster.ts'
@@ -7,100 +7,113 @@ import type { LocalServer } from './local.ts'
 import type { TokenProvider } from './token-providers.ts'
 
 export interface VaultClientOptions {
-  /** `http://` or `https://`, host, port, and a path prefix if a proxy has one. No user, password or query. */
+  /**
+   * The server's `http://` or `https://` URL, with an optional path prefix for a proxy. Must not contain credentials or
+   * a query.
+   */
   readonly address: string
   /** The setting that the address comes from, such as `VAULT_ADDR`, for error messages. Default: `the address`. */
   readonly addressFrom?: string | undefined
-  /** The advice for 'vault-denied' from this server. Default: the advice for any Vault. */
+  /** A custom hint for 'vault-denied' errors from this server. Default: the generic hint. */
   readonly deniedHint?: string | undefined
-  /** The same for 'vault-tls'. */
+  /** A custom hint for 'vault-tls' errors from this server. Default: the generic hint. */
   readonly tlsHint?: string | undefined
   /**
-   * Addresses of further nodes of the same cluster. The client finds the active node and asks it; when that one does
-   * not answer or is sealed, it asks another. Default: none.
+   * The addresses of other nodes in the same cluster. The client sends requests to the active node, and fails over to
+   * another node if the active node is sealed or does not respond. Default: none.
    */
   readonly otherAddresses?: readonly string[] | undefined
-  /** Where tokens come from: `staticToken`, `fileToken`, `appRoleToken`, `noToken`, or your own. */
+  /** The token provider: `staticToken`, `fileToken`, `appRoleToken`, `noToken`, or a custom implementation. */
   readonly tokens: TokenProvider
-  /** Sent as X-Vault-Namespace, except to paths that only the root namespace has, such as `sys/audit`. Default: none. */
+  /**
+   * Sent as X-Vault-Namespace, except for paths that exist only in the root namespace, such as `sys/audit`. Default:
+   * none.
+   */
   readonly namespace?: string | undefined
-  /** A parameter that goes with each read and login. Vault ignores it, and its audit log shows it. Default: none. */
+  /**
+   * The name of an extra parameter to send with every read and login. Vault ignores it, but records it in the audit
+   * log. Default: none.
+   */
   readonly mark?: string | undefined
-  /** PEM text of the CA or CAs that sign the server's certificate. They replace the built-in ones. */
+  /** The CA certificates, in PEM format, used to verify the server. They replace the built-in CAs. */
   readonly caCert?: string | undefined
-  /** PEM text; goes with `clientKey`. */
+  /** The client certificate in PEM format. Requires `clientKey`. */
   readonly clientCert?: string | undefined
   readonly clientKey?: string | undefined
-  /** The name to expect in the server's certificate, when it is not the address's. */
+  /** The name to expect in the server's certificate, if it differs from the host in the address. */
   readonly tlsServerName?: string | undefined
-  /** Accept any certificate. NOT SAFE: anybody on the network between can read the token. Default false. */
+  /**
+   * Disables certificate verification. NOT SAFE: anyone who can intercept the traffic can read the token. Default
+   * false.
+   */
   readonly skipVerify?: boolean | undefined
-  /** Time limit of one call, with its retries and the waits between them, in ms. 0: no limit. Default 60,000. */
+  /** The timeout for one call in ms, including retries and the delays between them. 0 disables it. Default 60,000. */
   readonly timeoutMs?: number | undefined
   /**
-   * Attempts after the first. Default 2. Unless this is 0, the client also waits up to 30 s for a cluster that has no
+   * The maximum number of retries. Default 2. Unless this is 0, the client also waits up to 30 s if the cluster has no
    * active node.
    */
   readonly maxRetries?: number | undefined
-  /** The most bytes that one answer may have. Default 32 MiB. */
+  /** The maximum size of a response in bytes. Default 32 MiB. */
   readonly maxResponseBytes?: number | undefined
-  /** The most connections to the server, and so the most requests under way at once. Default 32. */
+  /** The maximum number of connections to the server, which also limits concurrent requests. Default 32. */
   readonly connections?: number | undefined
   /**
-   * Replaces `connections`: finds out how many requests at once suit the server (see `newPace`). Clients of one server
-   * share it.
+   * An adaptive concurrency limit to use instead of `connections` (see `newPace`). Share it between all clients of the
+   * same server.
    */
   readonly pace?: Pace | undefined
   /**
-   * What is known of the nodes behind the address. Clients of one server share it, so that each can read what another
-   * has just written. With it, `writeSecret` also repeats a write that was lost while the cluster changed its active
-   * node, and after a 429 all of them wait for the quota together, without using up their retries.
+   * Cluster state to share between all clients of the same server, so that each can read what another has just written.
+   * If set, `writeSecret` also retries a write that was lost during a failover, and after a 429 all clients wait for
+   * the rate limit together without using up their retries.
    */
   readonly cluster?: Cluster | undefined
-  /** A Unix socket that every connection goes to, whatever the address. Default: none. */
+  /** A Unix socket to use for all connections, regardless of the address. Default: none. */
   readonly socketPath?: string | undefined
-  /** A server in this process. The client then opens no connection; `address` is only its name in messages. */
+  /** An in-process server. If set, the client opens no connections, and `address` is used only in messages. */
   readonly local?: LocalServer | undefined
-  /** Gives a number in [0, 1) for the jitter of retries. Default Math.random. */
+  /** Returns a number in [0, 1) for retry jitter. Default Math.random. */
   readonly random?: (() => number) | undefined
-  /** Default: a timer. */
+  /** Waits between attempts. Default: a real timer. */
   readonly sleep?: ((ms: number, signal?: AbortSignal) => Promise<void>) | undefined
-  /** Unix ms. Default Date.now. */
+  /** Returns the current time in Unix ms. Default Date.now. */
   readonly now?: (() => number) | undefined
 }
 
-/** `VaultClientOptions` with plain strings to log in with: `{ address, roleId, secretId }` or `{ address, token }`. */
+/** `VaultClientOptions` with credentials as plain strings: `{ address, roleId, secretId }` or `{ address, token }`. */
 export type PlainVaultClientOptions = Omit<VaultClientOptions, 'address' | 'tokens'> &
   PlainCredentials & {
-    /** The address as in `VaultClientOptions`. Undefined is an error, as with the credentials. */
+    /** See `VaultClientOptions`. The type allows undefined, but the constructor throws if the address is not set. */
     readonly address: string | undefined
   }
 
 export interface VaultRequestOptions {
-  /** The JSON body. A `Sensitive` one is also removed from the server's error texts. */
+  /** The JSON body. If it is `Sensitive`, its values are also redacted from the server's error messages. */
   readonly body?: Json | Sensitive<Json> | undefined
   /**
-   * For a snapshot, which is no JSON: the bytes to send, or 'wanted' to get up to 1 GiB as `archive` of the answer. Such
-   * a request may take ten minutes, has no namespace, and needs a connection.
+   * Used for snapshots, which are binary. Pass the bytes to upload, or 'wanted' to download up to 1 GiB into the
+   * response's `archive`. Such requests can take up to ten minutes, have no namespace, and do not work with an
+   * in-process server.
    */
   readonly archive?: Uint8Array | 'wanted' | undefined
   readonly query?: Readonly<Record<string, string>> | undefined
-  /** When it aborts, the call rejects with the signal's reason. */
+  /** Cancels the request. The call then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined
-  /** Default `application/json`, for PATCH `application/merge-patch+json`. */
+  /** Default: `application/merge-patch+json` for PATCH, otherwise `application/json`. */
   readonly contentType?: string | undefined
-  /** Asks for a wrapping token in place of the answer, which is valid for so many seconds. */
+  /** Requests a wrapping token with this TTL, in seconds, instead of the actual response. */
   readonly wrapSeconds?: number | undefined
   /**
-   * Whether a write is sent again after a 5xx answer, which does not tell whether the write was done. Default true.
-   * - false: never. The `effect` of the error tells whether the write may have been done.
-   * - 'checked': only when the cluster had no active node. This is for a write that the server refuses the second time,
-   *   such as check-and-set. Such a refusal has the effect 'unknown'.
+   * Whether to retry a write after a 5xx response, which leaves it unknown whether the write was applied. Default true.
+   * - false: never retry. The error's `effect` shows whether the write may have been applied.
+   * - 'checked': retry only if the cluster had no active node. Use this for writes that the server rejects when
+   *   repeated, such as check-and-set. Such a rejection has the effect 'unknown'.
    */
   readonly retry?: boolean | 'checked' | undefined
   /**
-   * Keeps numbers of the answer that JavaScript would write differently (`1.0`, integers beyond 2^53): they become
-   * objects with the original text, which the body of a later request writes unchanged. Default false.
+   * Preserves numbers in the response that JavaScript would alter (`1.0`, integers above 2^53). They are returned as
+   * objects that contain the original text, and are serialized unchanged in later request bodies. Default false.
    */
   readonly exactNumbers?: boolean | undefined
 }

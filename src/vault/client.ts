@@ -1,17 +1,17 @@
 /**
- * The Vault client: sends a request with its token, its retries and its time limit.
+ * The Vault client. Sends requests, and handles tokens, retries and timeouts.
  *
  * Invariants:
- * - The token and the body of a request go only to the server, never into an error or a log.
- * - An answer is JSON of at most `maxResponseBytes`, or a snapshot that was asked for; anything else is an error.
- * - A write is sent again only when the first attempt is known to have changed nothing, or was answered with a 5xx. The
- *   Go client retries those too; `retry: false` turns that off.
+ * - The token and the request body are sent only to the server, and never appear in an error or a log.
+ * - A response must be JSON of at most `maxResponseBytes`, or a requested snapshot. Anything else is an error.
+ * - A write is retried only if the first attempt is known to have changed nothing, or got a 5xx response. Vault's Go
+ *   client also retries after a 5xx; `retry: false` disables this.
  *
- * Numbers are JavaScript numbers: integers beyond 2^53 lose digits in this client, and `1.0` is `1`, unless a request
- * asks for `exactNumbers`.
+ * Unless a request sets `exactNumbers`, numbers are JavaScript numbers: integers above 2^53 lose digits, and `1.0`
+ * becomes `1`.
  *
- * The client does not renew tokens (token providers log in again), does not use the proxy settings of the environment,
- * and does not speak HTTP/2. It reads no environment variables or files: `environment.ts` and `certificates.ts` do.
+ * The client does not renew tokens (token providers log in again instead), ignores proxy environment variables, and
+ * does not support HTTP/2. It reads no environment variables or files; see `environment.ts` and `certificates.ts`.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Pace } from '../base/concurrency/index.ts'
@@ -41,7 +41,7 @@ import type { Throttle } from './throttle.ts'
 import { NO_TOKEN, type TokenProvider } from './token-providers.ts'
 import { type Answered, type Carrier, ExchangeError, Transport } from './transport.ts'
 
-/** A request with the address of the node that it goes to. */
+/** A prepared request and the address of the node to send it to. */
 type Addressed = Prepared & VaultCall
 
 interface Attempted {
@@ -51,16 +51,17 @@ interface Attempted {
 }
 
 const CONNECT_TIMEOUT_MS = 10_000
-/** How long to wait for one node when there are others to ask: a frozen node accepts requests and never answers. */
+/** The timeout per node when other nodes are available. A hung node accepts requests but never responds. */
 const TURN_MS = 15_000
 const ARCHIVE_MS = 600_000
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 307, 308])
 
 export class VaultClient implements LoginTransport {
-  /** Without a slash at the end. The first one where there are several. */
+  /** The server's address, without a trailing slash. If there are several addresses, this is the first. */
   readonly address: string
   /**
-   * How many requests should be under way at once. The client only measures this: code that sends many must obey it.
+   * The recommended number of concurrent requests. The client measures this limit but does not enforce it, so code that
+   * sends many requests must apply it.
    */
   readonly pace: Pace
   readonly #addressFrom: string | undefined
@@ -81,14 +82,14 @@ export class VaultClient implements LoginTransport {
   readonly #throttle: Throttle | undefined
 
   /**
-   * Whether `writeSecret` writes again after a lost answer when nothing has changed. Otherwise the caller gets the
-   * error.
+   * Whether `writeSecret` retries after a lost response if the secret is unchanged. If false, the error is thrown to
+   * the caller.
    */
   get repeatsCheckedWrites(): boolean {
     return this.#sharesCluster
   }
 
-  /** Connects to nothing yet. Throws VaultUsageError for settings that cannot work. */
+  /** Creates a client without connecting. Throws VaultUsageError if the options are invalid. */
   constructor(options: (VaultClientOptions | PlainVaultClientOptions) & Credentials) {
     this.address = parseAddress(options.address)
     this.#addressFrom = options.addressFrom
@@ -96,7 +97,7 @@ export class VaultClient implements LoginTransport {
     this.#tlsHint = options.tlsHint
     this.#addresses = [...new Set([this.address, ...(options.otherAddresses ?? []).map(parseAddress)])]
     if ((options.clientCert === undefined) !== (options.clientKey === undefined)) {
-      throw badSetting('clientCert', 'a client certificate and its key go together: give both or neither')
+      throw badSetting('clientCert', 'a client certificate and its key must be specified together')
     }
     this.pace = options.pace ?? fixedPace(atLeast('connections', options.connections ?? CONNECTIONS, 1))
     this.#sender = {
@@ -133,10 +134,11 @@ export class VaultClient implements LoginTransport {
   }
 
   /**
-   * Sends one request. `path` is below `/v1/` and already encoded (`encodePath`). Resolves for a 2xx, and for a 404
-   * without error texts: something is absent, or it is a deleted version of KV v2. Throws VaultError otherwise. After a
-   * 403 it asks the token provider for a better token and tries once more. LIST is sent as `GET ?list=true`, which
-   * every proxy lets through.
+   * Sends one request. `path` is relative to `/v1/` and must already be encoded (`encodePath`).
+   *
+   * Resolves for a 2xx, and for a 404 without error messages (a missing item, or a deleted KV v2 version). Otherwise
+   * throws a VaultError. After a 403, it retries once if the token provider can supply a new token. LIST is sent as
+   * `GET ?list=true`, which every proxy allows.
    */
   async request(method: VaultMethod, path: string, options: VaultRequestOptions = {}): Promise<VaultAnswer> {
     const prepared = prepare(this.#sender, method, path, options)
@@ -157,7 +159,8 @@ export class VaultClient implements LoginTransport {
   }
 
   /**
-   * Sends a POST without a token, to log in. No caller can abort it, because several callers may wait for one login.
+   * Sends a login request (a POST without a token). It cannot be aborted, because several callers may be waiting for
+   * the same login.
    */
   async login(path: string, body: Sensitive<Json>): Promise<VaultAnswer> {
     const prepared = prepare(this.#sender, 'POST', path, {
@@ -171,7 +174,7 @@ export class VaultClient implements LoginTransport {
     }
   }
 
-  /** Waits for requests under way, then closes the connections. The client cannot be used after that. */
+  /** Waits for in-flight requests, then closes the connections. The client cannot be used afterwards. */
   async close(): Promise<void> {
     await this.#carrier.close()
   }
@@ -185,19 +188,19 @@ export class VaultClient implements LoginTransport {
       return await deadline.race(this.#tokens.token(this))
     } catch (error) {
       if (!deadline.signal.aborted || error instanceof VaultError) throw error
-      throw this.#ended({ ...prepared, address: this.address }, deadline, 'none', error)
+      throw this.#abortError({ ...prepared, address: this.address }, deadline, 'none', error)
     }
   }
 
   /**
-   * Repeats the request until its answer is final. Once an attempt may have changed something, the effect stays
-   * 'unknown', whatever later attempts answer.
+   * Sends the request, retrying until the response is final. Once any attempt may have changed something, the effect
+   * stays 'unknown' regardless of later responses.
    */
   async #attempt(prepared: Prepared, token: Sensitive<string>, deadline: Deadline): Promise<Attempted> {
     let effect: VaultEffect = 'none'
     const reads = prepared.verb === 'GET'
-    const patience = new Patience(this.#maxRetries > 0, this.#random)
-    // How many other addresses to ask before the client waits.
+    const waitBudget = new Patience(this.#maxRetries > 0, this.#random)
+    // The number of other addresses to try before backing off.
     let others = this.#addresses.length - 1
     for (let retry = 0; ; ) {
       const last = retry >= this.#maxRetries
@@ -227,10 +230,10 @@ export class VaultClient implements LoginTransport {
         }
         if (!leaderless) this.#cluster.works()
         const passing = settingUp || (leaderless && (reads || prepared.retry !== false))
-        if (passing && (settingUp || this.#cluster.isPatient(this.#now()))) delay = patience.next()
+        if (passing && (settingUp || this.#cluster.isPatient(this.#now()))) delay = waitBudget.next()
         if (answered.status !== 429) this.#throttle?.accepted()
         else if (this.#throttle !== undefined) {
-          // Waiting for a quota does not use up the retries.
+          // Waiting for a rate limit does not count as a retry.
           delay = this.#throttle.refused(parseRetryAfter(answered.retryAfter, this.#now()), this.#now())
           if (delay === undefined) return { call, answered, effect }
         }
@@ -245,17 +248,23 @@ export class VaultClient implements LoginTransport {
       } catch (error) {
         if (!(error instanceof ExchangeError)) throw error
         this.#cluster.nodes.leave(call.address)
-        // A standby that redirects to the active node may already have passed the request on to it.
+        // A standby that redirects to the active node may already have forwarded the request to it.
         const harmless = reads || (!isRedirected && isHarmless(error))
         if (!harmless) effect = 'unknown'
-        const failure = this.#failed(call, deadline, error, { effect, isRedirected }, redactorFor(prepared, token))
+        const failure = this.#attemptError(
+          call,
+          deadline,
+          error,
+          { effect, isRedirected },
+          redactorFor(prepared, token),
+        )
         const again = harmless || (isHarmless(error) && prepared.retry !== false)
         if (failure.elsewhere && again && others > 0) {
           others -= 1
           continue
         }
         if (!failure.retryable || !again) throw failure.error
-        if (this.#cluster.isPatientWithSilence(this.#now())) delay = patience.next()
+        if (this.#cluster.isPatientWithSilence(this.#now())) delay = waitBudget.next()
         if (delay === undefined) {
           if (last || this.#cluster.isGivenUp(this.#now())) throw failure.error
           delay = this.#delay(retry, undefined, undefined)
@@ -273,15 +282,15 @@ export class VaultClient implements LoginTransport {
   #servingAddress(): Promise<string> {
     return this.#cluster.nodes.current(
       this.#addresses,
-      async (address, signal) => (await this.#askHealth(address, signal))?.status,
+      async (address, signal) => (await this.#requestHealth(address, signal))?.status,
     )
   }
 
   /**
-   * Asks for `sys/health`, without a token. Returns undefined when nothing answers: the actual request then fails in
-   * the same way, and its error says why.
+   * Requests `sys/health` without a token. Returns undefined if there is no response; the actual request will then fail
+   * in the same way and report the cause.
    */
-  async #askHealth(address: string, signal: AbortSignal): Promise<Answered | undefined> {
+  async #requestHealth(address: string, signal: AbortSignal): Promise<Answered | undefined> {
     const { origin, pathname } = new URL(`${address}/v1/sys/health`)
     const headers = { 'x-vault-request': 'true', 'user-agent': 'plenum' }
     try {
@@ -293,18 +302,21 @@ export class VaultClient implements LoginTransport {
   }
 
   #isBehind({ address }: VaultCall, { signal }: Deadline): Promise<boolean> {
-    return this.#cluster.lags(async () => (await this.#askHealth(address, signal))?.text)
+    return this.#cluster.lags(async () => (await this.#requestHealth(address, signal))?.text)
   }
 
   async #wait(ms: number, call: VaultCall, deadline: Deadline, effect: VaultEffect): Promise<void> {
     try {
       await this.#sleep(ms, deadline.signal)
     } catch (error) {
-      throw this.#ended(call, deadline, effect, error)
+      throw this.#abortError(call, deadline, effect, error)
     }
   }
 
-  /** A request that cannot outlast the pause is sent now, so that it fails as rate-limited and not as timed out. */
+  /**
+   * Waits for the rate limit to reset. If the wait would exceed the deadline, the request is sent immediately, so that
+   * it fails with a rate limit error instead of a timeout.
+   */
   async #waitForQuota(call: VaultCall, deadline: Deadline, effect: VaultEffect): Promise<void> {
     const pause = this.#throttle?.remaining(this.#now()) ?? 0
     if (pause > 0 && deadline.allows(pause, this.#now())) await this.#wait(pause, call, deadline, effect)
@@ -315,8 +327,8 @@ export class VaultClient implements LoginTransport {
   }
 
   /**
-   * Sends the request, and follows one redirect as the Go client does: a standby redirects to the active node. Never
-   * goes from HTTPS to plain HTTP.
+   * Sends the request and, like Vault's Go client, follows one redirect, because standbys redirect to the active node.
+   * Never follows a redirect from HTTPS to HTTP.
    */
   async #exchange(
     call: Addressed,
@@ -352,8 +364,8 @@ export class VaultClient implements LoginTransport {
     return answered
   }
 
-  /** The error of a failed attempt. `elsewhere`: whether another node may do better. */
-  #failed(
+  /** Builds the error for a failed attempt. `elsewhere` is true if the request may succeed on another node. */
+  #attemptError(
     call: Addressed,
     deadline: Deadline,
     error: ExchangeError,
@@ -362,37 +374,37 @@ export class VaultClient implements LoginTransport {
   ): { error: unknown; retryable: boolean; elsewhere: boolean } {
     const where = `${call.method} ${call.path}`
     if (error.kind === 'aborted' && !deadline.signal.aborted) {
-      const text = `${where}: no answer from ${call.address} within ${TURN_MS} ms`
+      const text = `${where}: no response from ${call.address} within ${TURN_MS} ms`
       return { error: new VaultError('vault-timeout', text, call, { effect }), retryable: true, elsewhere: true }
     }
     if (error.kind === 'aborted')
-      return { error: this.#ended(call, deadline, effect, error.cause), retryable: false, elsewhere: false }
+      return { error: this.#abortError(call, deadline, effect, error.cause), retryable: false, elsewhere: false }
     if (error.kind === 'too-large') {
       const text =
         call.archive === 'wanted'
           ? `${where}: the snapshot is larger than 1 GiB`
-          : `${where}: the answer is larger than ${this.#maxResponseBytes} bytes and was dropped; raise maxResponseBytes if it should be`
+          : `${where}: the response is larger than ${this.#maxResponseBytes} bytes and was discarded; increase maxResponseBytes if this size is expected`
       return { error: new VaultError('vault-too-large', text, call, { effect }), retryable: false, elsewhere: false }
     }
     const failure = explainFailure(error.cause, error.sent, isRedirected ? "that node's api_addr" : this.#addressFrom)
     const node = isRedirected ? `the node that ${call.address} redirects to` : `Vault at ${call.address}`
     const text = redact(`${where}: cannot reach ${node}: ${failure.text}`)
     const { code, retryable } = failure
-    const told = new VaultError(code, text, call, { effect, cause: error.cause })
-    if (code === 'vault-tls' && this.#tlsHint !== undefined) told.hint = this.#tlsHint
-    // The refused certificate belongs to one node; another may have a good one.
-    return { error: told, retryable, elsewhere: retryable || code === 'vault-tls' }
+    const vaultError = new VaultError(code, text, call, { effect, cause: error.cause })
+    if (code === 'vault-tls' && this.#tlsHint !== undefined) vaultError.hint = this.#tlsHint
+    // A certificate error affects only this node, so another node may still work.
+    return { error: vaultError, retryable, elsewhere: retryable || code === 'vault-tls' }
   }
 
-  /** The error of a call that ended early: the caller's own reason, or 'vault-timeout'. */
-  #ended(call: VaultCall, deadline: Deadline, effect: VaultEffect, reason: unknown): unknown {
+  /** Returns the error for an aborted call: the caller's abort reason, or a 'vault-timeout' error. */
+  #abortError(call: VaultCall, deadline: Deadline, effect: VaultEffect, reason: unknown): unknown {
     if (deadline.byCaller) return deadline.signal.reason
     if (!deadline.signal.aborted) return reason
     const advice =
       effect === 'unknown'
-        ? 'it may have been done: read before writing again'
-        : 'raise VAULT_CLIENT_TIMEOUT or try again'
-    const text = `${call.method} ${call.path}: no answer from ${call.address} within ${this.#timeFor(call)} ms; ${advice}`
+        ? 'the write may have succeeded, so check the current state before retrying'
+        : 'increase VAULT_CLIENT_TIMEOUT or try again'
+    const text = `${call.method} ${call.path}: no response from ${call.address} within ${this.#timeFor(call)} ms; ${advice}`
     return new VaultError('vault-timeout', text, call, { effect })
   }
 }
@@ -409,5 +421,5 @@ function isHarmless(error: ExchangeError): boolean {
 
 function atLeast(setting: string, value: number, least: number): number {
   if (Number.isFinite(value) && value >= least) return value
-  throw badSetting(setting, `${setting} must be a number of at least ${least}`)
+  throw badSetting(setting, `${setting} must be a number greater than or equal to ${least}`)
 }

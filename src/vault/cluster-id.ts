@@ -1,6 +1,6 @@
 /**
- * Tells one Vault from another by its cluster ID, which every unsealed node reports without a token. The ID is public,
- * so it detects a wrong address, not a server that lies.
+ * Identifies a Vault by its cluster ID, which every unsealed node reports without requiring a token. The ID is public,
+ * so it can detect a wrong address but not a malicious server.
  */
 import type { VaultClientOptions } from './client-options.ts'
 import { VaultClient } from './client.ts'
@@ -10,10 +10,13 @@ import { noToken } from './token-providers.ts'
 
 type Connection = Omit<VaultClientOptions, 'tokens'>
 
-/** Short, because the usual reason to use another address is that a firewall drops packets to the usual one. */
+/**
+ * The probe timeout is short because the configured address is often unreachable: users typically override it when a
+ * firewall drops its packets.
+ */
 const PROBE_TIMEOUT_MS = 3000
 
-/** What a gateway that does not forward `sys/seal-status` causes. */
+/** The errors caused by a gateway that does not forward `sys/seal-status`. */
 const HIDDEN: ReadonlySet<VaultErrorCode> = new Set([
   'vault-denied',
   'vault-not-found',
@@ -22,7 +25,10 @@ const HIDDEN: ReadonlySet<VaultErrorCode> = new Set([
   'vault-malformed-answer',
 ])
 
-/** Undefined if the server has no ID, or a proxy hides it. @throws {VaultError} if the server is sealed or unavailable */
+/**
+ * Returns the server's cluster ID, or undefined if it has none or a proxy blocks the request.
+ * @throws {VaultError} if the server is sealed or unavailable
+ */
 export async function readClusterId(connection: Connection): Promise<string | undefined> {
   // The ID belongs to the whole server, not to a namespace.
   const client = new VaultClient({ ...connection, namespace: undefined, tokens: noToken })
@@ -39,7 +45,7 @@ export async function readClusterId(connection: Connection): Promise<string | un
   }
 }
 
-/** The IDs reported by those of `addresses` that respond. `connection` supplies the TLS settings. */
+/** Returns the cluster IDs of the `addresses` that respond. `connection` supplies the TLS settings. */
 export async function clusterIdsAt(addresses: readonly string[], connection: Connection): Promise<string[]> {
   const once = { ...connection, otherAddresses: [], cluster: undefined, maxRetries: 0, timeoutMs: PROBE_TIMEOUT_MS }
   const ids = addresses.map((address) =>

@@ -1,24 +1,23 @@
 /**
- * What clients know of the cluster behind an address. The address may belong to one node, or to a load balancer in
- * front of several.
+ * State shared by the clients of one cluster. The cluster's address may be a single node or a load balancer.
  *
- * A standby answers reads from its own data, which are some 80 ms behind the active node. A client that has just
- * written something would read the old version, or nothing. So each request names the newest state that any answer has
- * named (`X-Vault-Index`), and a node that has not reached this state passes the request on to the active node. Servers
- * that name no state get no such headers; `own-writes.ts` handles those whose standbys lag behind.
+ * A standby serves reads from its own data, which lags about 80 ms behind the active node, so a client could fail to
+ * see its own write. To prevent this, each request includes the newest `X-Vault-Index` seen in any response, and a node
+ * that has not caught up forwards the request to the active node. These headers are not sent to servers that return no
+ * index; `own-writes.ts` handles lagging standbys on those servers.
  *
- * While a cluster elects a new active node, it answers only reads. All requests wait together for the election, up to
- * PATIENCE_MS. If no node is active by then they fail, and later requests do not wait again.
+ * During a leader election, the cluster serves only reads. All requests share one wait for the election, of up to
+ * `TIMEOUT_MS`. If no node is active by then, they fail, and later requests fail without waiting.
  */
 import { Nodes } from './nodes.ts'
 import { type OwnRequest, OwnWrites, standbysLag } from './own-writes.ts'
 import { Throttle } from './throttle.ts'
 
-/** An election takes up to 16 s with OpenBao's own timing. */
+/** How long to wait for a leader election, which takes up to 16 s with OpenBao's default timing. */
 export const TIMEOUT_MS = 30_000
 
 export class Cluster {
-  /** Finds the node to ask when more than one address is known. */
+  /** Selects the node to use when there is more than one address. */
   readonly nodes: Nodes = new Nodes()
   readonly throttle: Throttle = new Throttle()
   readonly #own = new OwnWrites()
@@ -27,60 +26,65 @@ export class Cluster {
   #answered = false
   #troubledSince: number | undefined
 
-  /** Headers for the next request. They make sure that its answer is not older than the answers before it. */
+  /**
+   * Headers for the next request. They ensure that the response reflects at least the state of all earlier responses.
+   */
   get headers(): Readonly<Record<string, string>> {
     if (this.#index === undefined) return {}
     return { 'x-vault-index': this.#index, 'x-vault-inconsistent': 'forward-active-node' }
   }
 
-  /** Call this with the `X-Vault-Index` of each answer, also of a refusal. */
+  /** Records the `X-Vault-Index` of a response. Call this for every response, including errors. */
   saw(index: string | undefined): void {
     this.#answered = true
     if (index !== undefined) this.#index = newerOf(this.#index, index)
   }
 
-  /** Call this with each request that succeeded. */
+  /** Records a request. Call this for every successful request. */
   wrote(request: OwnRequest, now: number): void {
     if (this.#index === undefined) this.#own.note(request, now)
   }
 
-  /** Milliseconds until the writes that this request depends on are on every node. Matters only when `lags` is true. */
+  /**
+   * Returns the time in ms until the writes that this request depends on have reached every node. Only relevant if
+   * `lags` is true.
+   */
   arrivesIn(request: OwnRequest, now: number): number {
     return this.#index === undefined ? this.#own.remaining(request, now) : 0
   }
 
-  /** Whether the server has standbys that answer from old data and do not say so. Asks the server only once. */
+  /** Checks whether the server's standbys can return stale data without indicating it. Queries the server only once. */
   async lags(askHealth: () => Promise<string | undefined>): Promise<boolean> {
     this.#lags ??= askHealth().then((text) => text !== undefined && standbysLag(text))
     return this.#lags
   }
 
-  /** Call this with each answer that does not complain of a missing active node. */
+  /** Resets the outage timer. Call this for every response except a "no active node" error. */
   works(): void {
     this.#troubledSince = undefined
   }
 
   /**
-   * Whether to wait when no node answers at all. False for a server that has never answered: it is probably not
-   * running, and no election will change that.
+   * Returns whether to keep waiting when no node responds. False if the server has never responded, because it is then
+   * probably not running and waiting for an election would not help.
    */
   isPatientWithSilence(now: number): boolean {
     return this.#answered && this.isPatient(now)
   }
 
-  /** Whether a server that once answered has been silent for so long that requests do not wait for it any more. */
+  /** Returns whether a server that used to respond has been down for so long that requests no longer wait for it. */
   isGivenUp(now: number): boolean {
     return this.#answered && this.#troubledSince !== undefined && now - this.#troubledSince >= TIMEOUT_MS
   }
 
-  /** Whether to wait when no node is active. The time limit counts from the first call. */
+  /** Returns whether to keep waiting for an active node. The timeout starts at the first call. */
   isPatient(now: number): boolean {
     this.#troubledSince ??= now
     return now - this.#troubledSince < TIMEOUT_MS
   }
 }
 
-/** Returns the later of two states, or the one seen last if they cannot be compared (other cluster, unknown format). */
+/** Returns the newer of two indexes, or `seen` if they cannot be compared (different cluster or unknown format). */
 export function newerOf(held: string | undefined, seen: string): string {
   if (held === undefined) return seen
   const before = positionOf(held)
@@ -90,8 +94,8 @@ export function newerOf(held: string | undefined, seen: string): string {
 }
 
 /**
- * Decodes an `X-Vault-Index`, which is base64. OpenBao: `{"cluster":"…","value":"39"}`. Vault Enterprise:
- * `v1:cluster:local:replicated:hmac`, with two counters that only grow, so that their sum can be compared.
+ * Decodes a base64 `X-Vault-Index`. OpenBao uses `{"cluster":"…","value":"39"}`. Vault Enterprise uses
+ * `v1:cluster:local:replicated:hmac`; both of its counters only increase, so their sum can be compared.
  */
 function positionOf(index: string): { readonly cluster: string; readonly at: number } | undefined {
   const text = Buffer.from(index, 'base64').toString('utf8')

@@ -1,23 +1,26 @@
 /**
- * Turns the credentials that a `VaultClient` was given (plain strings, or a token provider) into a token provider.
+ * Converts the credentials passed to a `VaultClient` (plain strings or a token provider) into a token provider.
  *
- * Plain JavaScript has no compiler that refuses a wrong combination, and an environment variable may not be set. So
- * both are checked here, when the client is created. The error names the options, and never holds a value.
+ * The credentials are validated when the client is created, because JavaScript callers can pass an invalid combination
+ * and environment variables may be unset. Errors list option names, never their values.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { VaultUsageError } from './errors.ts'
 import { appRoleToken, staticToken, type TokenProvider } from './token-providers.ts'
 
-/** The types allow undefined, so that values of `process.env` can be passed. At run time undefined is an error. */
+/**
+ * Credentials as plain strings. The types allow undefined so that `process.env` values can be passed, but undefined is
+ * an error at run time.
+ */
 export type PlainCredentials =
   | {
-      /** The role-id of an AppRole at `auth/approle`; for another mount see `appRoleToken`. */
+      /** The role ID of an AppRole at `auth/approle`. For other mounts, use `appRoleToken`. */
       readonly roleId: string | undefined
       readonly secretId: string | undefined
       readonly token?: undefined
     }
   | {
-      /** Sent as it is, and not renewed. */
+      /** A Vault token. It is used as is and never renewed. */
       readonly token: string | undefined
       readonly roleId?: undefined
       readonly secretId?: undefined
@@ -41,15 +44,19 @@ export function tokensOf(given: Credentials, now: () => number): TokenProvider {
   if (roleId !== undefined && secretId !== undefined && names.length === 2) {
     return appRoleToken({ mount: 'approle', roleId, secretId, now })
   }
-  const got = names.length === 0 ? 'it got none of them; is a variable not set?' : `it got ${names.join(' and ')}`
+  const got =
+    names.length === 0 ? 'none was provided, so check for unset environment variables' : `got ${names.join(' and ')}`
   throw new VaultUsageError(
     'vault-credentials',
     names.join(', '),
-    `a Vault client needs roleId and secretId as strings, or token as a string, or tokens, and nothing else: ${got}`,
+    `a Vault client requires exactly one kind of credentials: roleId and secretId (strings), token (a string), or tokens (a provider); ${got}`,
   )
 }
 
-/** Returns undefined unless this is a non-empty string: an empty variable counts as not set, as in the Vault CLI. */
+/**
+ * Wraps a non-empty string, and returns undefined for anything else. As in the Vault CLI, an empty variable counts as
+ * unset.
+ */
 function wrapped(text: unknown): Sensitive<string> | undefined {
   return typeof text === 'string' && text !== '' ? sensitive(text) : undefined
 }

@@ -1,9 +1,9 @@
 /**
- * Ends a call at its time limit, or when the caller's AbortSignal aborts, whichever comes first. The time limit covers
- * retries, the waits between them and a login on the way, as the timeout of the Go client does.
+ * Aborts a call when it times out or when the caller's AbortSignal fires, whichever happens first. As in Vault's Go
+ * client, the timeout includes retries, the delays between them, and any login that the call triggers.
  *
- * `AbortSignal.any` is not used: on Node 20 a long-lived signal would keep every signal that was made from it in
- * memory. Here the listener is removed at the end of the call.
+ * `AbortSignal.any` is not used because, on Node 20, a long-lived signal keeps all signals derived from it in memory.
+ * This class removes its listener when the call finishes.
  */
 import { setMaxListeners } from 'node:events'
 
@@ -17,15 +17,15 @@ export class Deadline {
   readonly #endsAt: number
   readonly #onCallerAbort = (): void => this.#controller.abort(this.#caller?.reason)
 
-  /** `timeoutMs` 0: no time limit. */
+  /** A `timeoutMs` of 0 disables the timeout. */
   constructor(timeoutMs: number, caller: AbortSignal | undefined, now: number) {
     this.#caller = caller
     this.#endsAt = timeoutMs > 0 ? now + timeoutMs : Number.POSITIVE_INFINITY
     if (timeoutMs > 0) {
-      const expire = (): void => this.#controller.abort(new DOMException('the time limit of the call', 'TimeoutError'))
+      const expire = (): void => this.#controller.abort(new DOMException('the call timed out', 'TimeoutError'))
       this.#timer = setTimeout(expire, Math.min(timeoutMs, MAX_TIMER_MS))
     }
-    // Many calls under way share one signal. From the eleventh on, Node would print a warning about a leak.
+    // Many concurrent calls share one signal, and Node would print a leak warning for more than ten listeners.
     if (caller !== undefined) setMaxListeners(0, caller)
     if (caller?.aborted === true) this.#onCallerAbort()
     else caller?.addEventListener('abort', this.#onCallerAbort, { once: true })
@@ -35,17 +35,17 @@ export class Deadline {
     return this.#controller.signal
   }
 
-  /** True when the caller's signal, not the time limit, ended the call. */
+  /** True if the call was aborted by the caller's signal rather than by the timeout. */
   get byCaller(): boolean {
     return this.#caller?.aborted === true
   }
 
-  /** Whether something that takes `ms` can still end in time. */
+  /** Checks whether an operation that takes `ms` would finish before the deadline. */
   allows(ms: number, now: number): boolean {
     return now + ms < this.#endsAt
   }
 
-  /** The promise's outcome, or a rejection with the signal's reason when the deadline comes first. */
+  /** Waits for the promise, but rejects with the signal's reason if the call is aborted or times out first. */
   race<T>(promise: Promise<T>): Promise<T> {
     const signal = this.signal
     return new Promise((resolve, reject) => {

@@ -1,9 +1,9 @@
 /**
- * Reads answers with checked types: `body.at('data').at('version').count()`. Each `Field` knows its place in the
- * answer.
+ * Provides type-checked access to responses, as in `body.at('data').at('version').count()`. Each `Field` tracks its
+ * path within the response.
  *
- * Invariant: a value of an unexpected type is a VaultError 'vault-malformed-answer', which names the field
- * (`data.metadata.version`) and the type found there, never the value.
+ * Invariant: a value of an unexpected type throws a 'vault-malformed-answer' VaultError that includes the field's path
+ * (`data.metadata.version`) and its actual type, but never its value.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { type VaultCall, VaultError } from './errors.ts'
@@ -21,14 +21,14 @@ export class Field {
     this.#name = name
   }
 
-  /** Returns a member of this object. Throws when this is not an object. */
+  /** Returns a property of this field. Throws if the field is not an object. */
   at(key: string): Field {
     const record = this.record()
     const name = this.#name === '' ? key : `${this.#name}.${key}`
     return new Field(Object.hasOwn(record, key) ? record[key] : undefined, this.#call, name)
   }
 
-  /** Undefined when absent or null. */
+  /** Returns this field, or undefined if it is missing or null. */
   optional(): Field | undefined {
     return this.#value === undefined || this.#value === null ? undefined : this
   }
@@ -45,12 +45,12 @@ export class Field {
     return typeof this.#value === 'boolean' ? this.#value : this.refuse('true or false')
   }
 
-  /** A whole number from 0 that JavaScript holds exactly. */
+  /** Returns the value as a non-negative safe integer. */
   count(): number {
     const value = this.#value
     return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0
       ? value
-      : this.refuse('a whole number')
+      : this.refuse('a non-negative integer')
   }
 
   items(): Field[] {
@@ -63,26 +63,26 @@ export class Field {
     return this.items().map((item) => item.string())
   }
 
-  /** An object of strings; null or absent is an empty one. */
+  /** Returns the value as an object of strings. A null or missing value becomes an empty object. */
   stringMap(): Readonly<Record<string, string>> {
     if (this.optional() === undefined) return {}
     return Object.fromEntries(Object.keys(this.record()).map((key) => [key, this.at(key).string()]))
   }
 
-  /** An RFC 3339 time, as unix ms. */
+  /** Parses an RFC 3339 timestamp into Unix ms. */
   time(): number {
     const text = this.string()
     const ms = /^\d{4}-\d\d-\d\dT/.test(text) ? Date.parse(text) : Number.NaN
-    return Number.isNaN(ms) ? this.refuse('a moment such as 2026-01-31T12:00:00Z') : ms
+    return Number.isNaN(ms) ? this.refuse('a timestamp such as 2026-01-31T12:00:00Z') : ms
   }
 
-  /** Throws the error for a value that fails a check, here or in the caller. */
+  /** Throws the error for an unexpected value. Callers can also use this for their own checks. */
   refuse(expected: string): never {
     const { method, path, address } = this.#call
-    const field = this.#name === '' ? 'the answer' : `field ${this.#name} of the answer`
+    const field = this.#name === '' ? 'the body' : `field ${this.#name}`
     const found = describe(this.#value)
-    const message = `${method} ${path}: ${field} from ${address} should be ${expected} and is ${found}; is this a Vault, and is the mount of the right type?`
-    // A write that got a strange answer (a KV v1 mount takes a KV v2 body, say) may well have happened.
+    const message = `${method} ${path}: unexpected response from ${address}: ${field} should be ${expected} but is ${found}; check that the address points to Vault and that the mount has the right type`
+    // A write may have succeeded despite an unexpected response, for example if a KV v1 mount accepted a KV v2 body.
     const effect = method === 'GET' || method === 'LIST' ? 'none' : 'unknown'
     throw new VaultError('vault-malformed-answer', message, this.#call, { effect })
   }

@@ -1,9 +1,9 @@
 /**
- * Parses the VAULT_* environment variables that the Vault CLI honours. Pure: `readCertificates` reads the files that
- * they name.
+ * Parses the VAULT_* environment variables used by the Vault CLI. Pure: the files that they point to are read by
+ * `readCertificates`.
  *
- * An empty variable counts as unset, as in the CLI. Not supported: VAULT_AGENT_ADDR, VAULT_PROXY_ADDR,
- * VAULT_SRV_LOOKUP, VAULT_RATE_LIMIT, VAULT_WRAP_TTL, and OpenBao's BAO_* twins.
+ * As in the Vault CLI, an empty variable counts as unset. Not supported: VAULT_AGENT_ADDR, VAULT_PROXY_ADDR,
+ * VAULT_SRV_LOOKUP, VAULT_RATE_LIMIT, VAULT_WRAP_TTL, and OpenBao's BAO_* equivalents.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { VaultUsageError } from './errors.ts'
@@ -26,7 +26,7 @@ export interface VaultEnvironment {
   readonly maxRetries: number | undefined
 }
 
-/** Throws VaultUsageError naming the variable when one cannot be parsed. */
+/** Parses the VAULT_* variables. Throws a VaultUsageError that identifies any invalid variable. */
 export function readVaultEnvironment(env: NodeJS.ProcessEnv): VaultEnvironment {
   const read = (name: string): string | undefined => (env[name] === '' ? undefined : env[name])
   const token = read('VAULT_TOKEN')
@@ -46,7 +46,7 @@ export function readVaultEnvironment(env: NodeJS.ProcessEnv): VaultEnvironment {
   }
 }
 
-/** `VAULT_SKIP_VERIFY=no` is an error, not a yes. */
+/** Parses a boolean strictly, so that `VAULT_SKIP_VERIFY=no` is an error instead of being treated as true. */
 function parseBool(name: string, text: string | undefined): boolean | undefined {
   if (text === undefined) return undefined
   const value = parseBoolean(text)
@@ -54,11 +54,11 @@ function parseBool(name: string, text: string | undefined): boolean | undefined 
   return value
 }
 
-/** Seconds as a number, or a Go duration such as `90s` or `1m30s`; in ms. */
+/** Parses a number of seconds, or a Go duration such as `90s` or `1m30s`, into milliseconds. */
 function parseSeconds(name: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined
   const ms = /^\d{1,9}$/.test(text) ? Number(text) * 1000 : sumUnits(text)
-  if (ms === undefined) throw unparsable(name, 'seconds or a duration such as 90s')
+  if (ms === undefined) throw unparsable(name, 'a number of seconds or a duration such as 90s')
   return ms
 }
 
@@ -69,5 +69,5 @@ function parseCount(name: string, text: string | undefined): number | undefined 
 }
 
 function unparsable(name: string, expected: string): VaultUsageError {
-  return new VaultUsageError('vault-setting', name, `${name} cannot be parsed: it must be ${expected}`)
+  return new VaultUsageError('vault-setting', name, `invalid ${name}: expected ${expected}`)
 }

@@ -1,61 +1,62 @@
 /**
- * What can go wrong between this client and a Vault, as one class with stable codes.
+ * The errors thrown by the Vault client. All request failures use one class with stable codes.
  *
- * Invariant: an error holds the method, the path below `/v1/`, the status and the server's own texts (with the token
- * in use and secret request values removed), and never a query, a request body or an answer's data. Callers switch on
- * `code`, never on text.
+ * Invariant: an error contains the method, the path under `/v1/`, the status and the server's error messages, with the
+ * current token and secret request values redacted. It never contains a query, a request body or response data. Callers
+ * must switch on `code`, never on the message.
  *
- * An aborted call is not one of these: it rejects with the reason of the caller's own `AbortSignal`.
+ * An aborted call does not throw one of these errors. It rejects with the reason of the caller's `AbortSignal`.
  */
 
 export type VaultErrorCode =
-  /** No connection, or it broke. `cause` has the system's error. */
+  /** The connection failed or was interrupted. `cause` contains the system error. */
   | 'vault-unreachable'
-  /** `timeoutMs` went by. */
+  /** The call took longer than `timeoutMs`. */
   | 'vault-timeout'
-  /** The TLS handshake failed, or only one side speaks TLS. */
+  /** The TLS handshake failed, or only one of the client and the server uses TLS. */
   | 'vault-tls'
-  /** 503 `Vault is sealed`. A Vault that was never initialised mostly answers this too. */
+  /** 503 `Vault is sealed`. An uninitialised Vault usually returns this too. */
   | 'vault-sealed'
-  /** 501. */
+  /** 501: Vault has not been initialised. */
   | 'vault-uninitialized'
-  /** 403 (and 401 of a proxy), after one new login where the token provider can make one. */
+  /** 403, or 401 from a proxy. Thrown after logging in again once, if the token provider supports that. */
   | 'vault-denied'
-  /** 400, and any other refusal of the request without a code of its own. */
+  /** 400, or any other rejected request that has no more specific code. */
   | 'vault-bad-request'
-  /** 404 with error texts: no such mount or no such path in it. A missing secret is an answer, not an error. */
+  /** 404 with error messages: the mount or the API path does not exist. A missing secret is not an error. */
   | 'vault-not-found'
-  /** 404: there is no such namespace. */
+  /** 404: the namespace does not exist. */
   | 'vault-no-namespace'
-  /** `readFields` did not find the secret, or one of the fields that it was asked for. */
+  /** `readFields` could not find the secret or one of the requested fields. */
   | 'vault-no-field'
-  /** 400 of KV v2: the secret is not at the version that the write expected. */
+  /** 400 from KV v2: the secret's current version does not match the check-and-set version. */
   | 'vault-cas-mismatch'
-  /** 405: the engine does not know this operation. */
+  /** 405: the secrets engine does not support this operation. */
   | 'vault-unsupported'
-  /** The request is beyond a limit of the server, or an answer beyond `maxResponseBytes`. */
+  /** The request exceeds a server limit, or the response exceeds `maxResponseBytes`. */
   | 'vault-too-large'
-  /** 429, after the retries. */
+  /** 429, after retries are exhausted. */
   | 'vault-rate-limited'
-  /** Any other 5xx, or 412, after the retries. */
+  /** 412 or any other 5xx, after retries are exhausted. */
   | 'vault-server'
-  /** The answer is not what a Vault gives: not JSON, or a field is missing or of another type. */
+  /** The response is not a valid Vault response: it is not JSON, or a field is missing or has the wrong type. */
   | 'vault-malformed-answer'
 
 export type VaultMethod = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE' | 'LIST'
 
-/** Which call an error is about. */
+/** Identifies the request that an error refers to. */
 export interface VaultCall {
   readonly method: VaultMethod
-  /** Below `/v1/`, percent-encoded, without the query. */
+  /** The percent-encoded path relative to `/v1/`, without the query. */
   readonly path: string
   readonly address: string
 }
 
 /**
- * Whether a failed call may have changed something on the server. `none`: it was a read, it was refused, or it never
- * left this machine. `unknown`: a write was sent and no answer tells what became of it (5xx, timeout, a connection
- * that broke): read before writing again.
+ * Whether a failed call may have changed something on the server.
+ * - `none`: the request was a read, was rejected, or was never sent.
+ * - `unknown`: a write was sent, but its outcome is unknown (5xx, timeout or broken connection). Check the current
+ *   state before retrying.
  */
 export type VaultEffect = 'none' | 'unknown'
 
@@ -73,10 +74,10 @@ export class VaultError extends Error {
   readonly path: string
   readonly address: string
   readonly status: number | undefined
-  /** The server's own texts, trimmed. */
+  /** The error messages returned by the server, trimmed. */
   readonly errors: readonly string[]
   readonly effect: VaultEffect
-  /** Replaces the usual advice for the code. Set from `deniedHint` or `tlsHint`, or by a token provider. */
+  /** Overrides the default hint for the error code. Set from `deniedHint` or `tlsHint`, or by a token provider. */
   declare hint?: string
 
   constructor(code: VaultErrorCode, message: string, call: VaultCall, details: VaultErrorDetails = {}) {
@@ -93,7 +94,7 @@ export class VaultError extends Error {
 
 export type VaultUsageCode = 'vault-setting' | 'vault-credentials' | 'vault-path'
 
-/** A mistake of the caller, found before anything is sent: a setting or a path that cannot be used. */
+/** An invalid setting or path, detected before any request is sent. */
 export class VaultUsageError extends Error {
   override readonly name = 'VaultUsageError'
   readonly code: VaultUsageCode

@@ -1,6 +1,6 @@
 /**
- * External groups of Vault's identity store. An alias ties such a group to a name that an auth method reports at login.
- * Vault looks the group's policies up at each request, so a change counts for existing tokens too.
+ * Manages external groups in Vault's identity store. An alias links a group to a name that an auth method reports at
+ * login. Vault resolves a group's policies on every request, so changes also apply to existing tokens.
  */
 import { ask } from './ask.ts'
 import type { JsonRecord } from './decode.ts'
@@ -16,7 +16,7 @@ export interface IdentityGroup {
   readonly hasParents: boolean
 }
 
-/** A group's name at the provider, and the accessor of the auth method. */
+/** A group's name at the identity provider, and the accessor of the auth method. */
 export interface GroupAlias {
   readonly name: string
   readonly accessor: string
@@ -43,7 +43,9 @@ export async function findGroup(
   }
 }
 
-/** Returns the id. The name has to be free: Vault would change a group that has it. */
+/**
+ * Creates an external group and returns its ID. The name must be unused, or Vault updates the existing group instead.
+ */
 export async function createGroup(
   client: VaultRequester,
   group: Pick<IdentityGroup, 'name' | 'metadata'>,
@@ -77,7 +79,7 @@ export async function writeGroupPolicies(
   await ask(client, 'POST', `identity/group/id/${encodeName(id)}`, { body: { type: 'external', policies }, signal })
 }
 
-/** Deletes its alias too. */
+/** Deletes a group and its alias. */
 export async function deleteGroup(client: VaultRequester, id: string, signal?: AbortSignal): Promise<void> {
   await ask(client, 'DELETE', `identity/group/id/${encodeName(id)}`, { signal })
 }

@@ -1,4 +1,4 @@
-/** Roles, users and groups of any auth method, as far as they are alike: they have a name and hold policies. */
+/** Lists the roles, users and groups of any auth method, and reads the policies attached to them. */
 import { ask, askForKeys } from './ask.ts'
 import type { VaultClient } from './client.ts'
 
@@ -6,7 +6,7 @@ export function listHolders(client: VaultClient, folder: string, signal?: AbortS
   return askForKeys(client, folder, signal)
 }
 
-/** `default` is among them where a login adds it. */
+/** Returns the policies attached to a role, user or group. Includes `default` if Vault adds it at login. */
 export async function readHeldPolicies(client: VaultClient, path: string, signal?: AbortSignal): Promise<string[]> {
   const { status, body } = await ask(client, 'GET', path, { signal })
   if (status === 404) return []

@@ -1,12 +1,12 @@
-/** Reads the identity engine, which knows the role behind an entity ID. */
+/** Looks up the role for an entity ID in Vault's identity engine. */
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import { VaultError } from './errors.ts'
 import { encodeName } from './path.ts'
 
 /**
- * The AppRole role that logs in as this entity. Undefined if there is no single such role, or the token may not read
- * the entity. Vault's default policy lets each token read its own.
+ * Returns the AppRole role that logs in as this entity. Returns undefined unless there is exactly one such role and the
+ * token can read the entity. Vault's default policy lets every token read its own entity.
  */
 export async function roleOfEntity(client: VaultClient, id: string, signal?: AbortSignal): Promise<string | undefined> {
   try {

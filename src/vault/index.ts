@@ -6,9 +6,9 @@
  * const { user, password } = await readFields(client, 'secret', 'projects/trading/exchange', ['user', 'password'])
  * ```
  *
- * Every failure is a `VaultError` with a stable `code`; a mistake in settings or paths is a `VaultUsageError`. Everywhere
- * but in `readFields` secret values come and go wrapped in `Sensitive`: printing one shows nothing, `reveal()` gives the
- * value.
+ * Failed requests throw a `VaultError` with a stable `code`. Invalid settings or paths throw a `VaultUsageError`.
+ * Except in `readFields`, secret values are wrapped in `Sensitive`, which hides them when printed. Call `reveal()` to
+ * get the value.
  */
 export type { Json } from '../base/sensitive/index.ts'
 export { Sensitive, sensitive } from '../base/sensitive/index.ts'

@@ -1,7 +1,7 @@
 /**
- * The KV version 2 requests that `core/store` needs, and the check-and-set write that survives a lost response.
- * `kv2-mount.ts` implements the interface for the client, and `web/vault/kv.ts` for the browser, so this file must not
- * need Node.
+ * The KV v2 operations that `core/store` needs, and a check-and-set write that recovers from a lost response. The
+ * interface is implemented by `kv2-mount.ts` for Node and by `web/vault/kv.ts` for the browser, so this file must not
+ * depend on Node.
  */
 import { isSameJson, type Sensitive } from '../base/sensitive/index.ts'
 import type { JsonRecord } from './decode.ts'
@@ -12,16 +12,16 @@ export type SecretData = Sensitive<JsonRecord>
 
 type Marks = Readonly<Record<string, string>>
 
-/** One version of a path, as somebody has seen it. */
+/** A version of a secret, as it was when it was read. */
 export interface KvVersion {
   readonly path: string
-  /** 0 when the path has none. */
+  /** The version number, or 0 if the path has no versions. */
   readonly version: number
-  /** False when it is deleted or destroyed, or there is none. */
+  /** False if the version is deleted or destroyed, or does not exist. */
   readonly isLive: boolean
   /** The custom metadata of the path. */
   readonly marks: Marks
-  /** Custom metadata that describes the writes up to this version, and is not stored yet. */
+  /** Custom metadata that describes the writes up to this version but has not been stored yet. */
   readonly unsaved?: Marks | undefined
 }
 
@@ -36,48 +36,56 @@ export interface KvValue extends KvVersion, KvWritten {
   readonly data: SecretData | undefined
 }
 
-/** The newest version of a path, with the rest of its metadata. */
+/** The latest version of a secret, together with the secret's other metadata. */
 export interface KvState extends KvVersion {
-  /** All that Vault still lists, oldest first. */
+  /** All versions that Vault still lists, oldest first. */
   readonly versions: readonly number[]
-  /** When each was written, in Unix ms, and by whom if Vault records that. */
+  /** When each version was written (Unix ms), and by whom if Vault records the writer. */
   readonly writes: readonly { readonly version: number; readonly at: number; readonly by?: string | undefined }[]
-  /** Those that are neither deleted nor destroyed. */
+  /** The versions that are neither deleted nor destroyed. */
   readonly liveVersions: readonly number[]
   readonly settings: SecretSettings
-  /** True if the newest version has no deletion time, even though the settings may give later ones one. */
+  /**
+   * True if the latest version has no deletion time. The settings may still schedule the deletion of future versions.
+   */
   readonly isUntimed: boolean
   /** The deletion time of the newest version, in Unix ms. */
   readonly deletedAt?: number | undefined
 }
 
 export interface KvMount {
-  /** Needs no permission to read values. */
+  /** Reads a secret's metadata. Does not require permission to read values. */
   readState(path: string): Promise<KvState>
-  /** Default: the newest version. Numbers keep their exact text. */
+  /** Reads a version of a secret, by default the latest. Numbers are preserved exactly. */
   readValue(path: string, version?: number): Promise<KvValue>
   /** Sends one check-and-set request, and returns the new version. */
   putData(path: string, data: SecretData, cas: number): Promise<KvWritten>
-  /** The same for a JSON merge patch. Undefined when the newest version is deleted. */
+  /** Like `putData`, but applies a JSON merge patch. Returns undefined if the latest version is deleted. */
   patchData(path: string, patch: SecretData, cas: number): Promise<KvWritten | undefined>
   putMarks(path: string, marks: Marks): Promise<unknown>
-  /** Null removes a key. */
+  /** Updates individual keys of the custom metadata. A null value removes the key. */
   patchMarks(path: string, changes: Readonly<Record<string, string | null>>): Promise<unknown>
-  /** Keeps the settings that are not given. */
+  /** Updates the specified settings and leaves the others unchanged. */
   putSettings(path: string, settings: SecretSettings): Promise<unknown>
   deleteVersions(path: string, versions: readonly number[]): Promise<unknown>
   undeleteVersion(path: string, version: number): Promise<unknown>
-  /** `lost`: the write may or may not have happened. Undefined for an error that is not a failed request. */
+  /**
+   * Classifies a request error. `lost` means that the write may or may not have been applied. Returns undefined if the
+   * error is not from a request.
+   */
   failureOf(error: unknown): 'conflict' | 'denied' | 'lost' | 'other' | undefined
-  /** The error for a path that is no longer at the version that was seen. */
+  /** Creates the error for a secret that has changed since it was read. */
   conflict(path: string): Error
-  /** Whether the token may be a person's, which can patch custom metadata but not create or replace it. */
+  /** Whether the token may belong to a human user, who can patch custom metadata but not create or replace it. */
   readonly patchesMarks: boolean
-  /** Describes who writes through this mount. Without it, no change records are written. */
+  /** Returns details about the author of writes through this mount. If omitted, no change records are written. */
   readonly author?: (() => Promise<Readonly<Record<string, string | undefined>>>) | undefined
-  /** Whether a path holds a connection, whose type, host and port are recorded too. Default: none does. */
+  /**
+   * Checks whether a path contains a connection, in which case its type, host and port are also recorded. By default,
+   * no path does.
+   */
   readonly isConnection?: ((path: string) => boolean) | undefined
-  /** What is sent again when a response is lost and a read shows that the write is still due. */
+  /** Which writes to retry when the response is lost and a read shows that the write was not applied. */
   readonly resends: 'everything' | 'metadata' | 'nothing'
 }
 
@@ -86,8 +94,9 @@ export function isSameData(a: SecretData | undefined, b: SecretData | undefined)
 }
 
 /**
- * Writes the version after `cas`. After a lost response the write is not simply sent again, because it could meet its
- * own version and report a false conflict. If the next version has exactly these data, the write has succeeded.
+ * Writes the version after `cas`. After a lost response, a blind retry could collide with its own first attempt and
+ * report a false conflict. The secret is therefore read first: if the next version contains exactly this data, the
+ * write succeeded.
  */
 export async function writeChecked(kv: KvMount, path: string, data: SecretData, cas: number): Promise<KvWritten> {
   let lost: unknown
@@ -97,7 +106,7 @@ export async function writeChecked(kv: KvMount, path: string, data: SecretData, 
     } catch (error) {
       const failure = kv.failureOf(error)
       if (failure === 'lost') lost = error
-      // A conflict after a lost response may be our own version.
+      // A conflict after a lost response may have been caused by our own earlier attempt.
       else if (lost === undefined || failure !== 'conflict') throw error
     }
     const now = await kv.readValue(path).catch((error: unknown) => {

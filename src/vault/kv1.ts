@@ -1,9 +1,10 @@
 /**
- * Reads secrets of KV version 1, which older Vaults have: one value for each path, no versions, no metadata.
+ * Reads KV v1 secrets, which older Vault installations use. KV v1 stores one value per path, with no versions or
+ * metadata.
  *
  * Invariant: a secret's data is wrapped in `Sensitive` as soon as it is decoded.
  *
- * Left out: writing and deleting. Plenum writes only to version 2, because version 1 has no check-and-set.
+ * Not supported: writing and deleting. Plenum writes only to KV v2, because KV v1 has no check-and-set.
  */
 import { sensitive } from '../base/sensitive/index.ts'
 import { ask, askForChildren } from './ask.ts'
@@ -12,8 +13,8 @@ import type { SecretData } from './kv-mount.ts'
 import { encodeFolder, encodePath } from './path.ts'
 
 /**
- * Returns undefined when there is no secret at the path. A mount of KV version 2 looks empty in the same way, because
- * it answers only paths of its own API. `exactNumbers`: see `VaultRequestOptions`.
+ * Reads a KV v1 secret, or returns undefined if it does not exist. Also returns undefined on a KV v2 mount, which uses
+ * different API paths. For `exactNumbers`, see `VaultRequestOptions`.
  */
 export async function readPlainSecret(
   client: VaultClient,
@@ -27,8 +28,8 @@ export async function readPlainSecret(
 }
 
 /**
- * Returns the direct children of a folder (`''`: of the mount). Names of folders end with `/`, so a name that is both a
- * secret and a folder is there twice.
+ * Returns the direct children of a folder, or of the mount if `prefix` is empty. Folder names end with `/`, so a name
+ * that is both a secret and a folder appears twice.
  */
 export async function listPlainSecrets(
   client: VaultClient,

@@ -1,4 +1,7 @@
-/** Finds out about `delete_version_after`, with which KV version 2 deletes each version some time after it was written. */
+/**
+ * Detects expiry caused by `delete_version_after`, which makes KV v2 delete each version a fixed time after it is
+ * written.
+ */
 import { sumUnits } from '../base/text/duration.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
@@ -6,13 +9,16 @@ import { VaultError } from './errors.ts'
 import { readSecret, readSecretVersions, type SecretRead } from './kv2.ts'
 import { encodeFolder } from './path.ts'
 
-/** When the version expires or has expired, in Unix ms. */
+/** Returns when the version expires or expired, in Unix ms. */
 export function expiryOf(read: SecretRead): number | undefined {
   if (read.kind === 'found') return read.expiresAt
   return read.kind === 'deleted' && read.isExpired === true ? read.changedAt : undefined
 }
 
-/** The mount's setting in milliseconds. Undefined if it has none, or the token may not read it. */
+/**
+ * Returns the mount's `delete_version_after` in milliseconds, or undefined if it is not set or the token cannot read
+ * it.
+ */
 export async function readMountExpiry(
   client: VaultClient,
   mount: string,
@@ -28,8 +34,8 @@ export async function readMountExpiry(
 }
 
 /**
- * Whether the newest version has expired, and can be undeleted. Where neither its times nor the server say what deleted
- * it, it counts as expired if the secret or its mount is known to have the setting.
+ * Checks whether the latest version has expired and can be undeleted. If neither the timestamps nor the server show why
+ * it was deleted, it counts as expired when the secret or its mount is known to set `delete_version_after`.
  */
 export async function hasExpired(
   client: VaultClient,

@@ -1,4 +1,4 @@
-/** What it takes to carry the history of a KV version 2 secret elsewhere: its versions, and the settings that keep them. */
+/** Helpers for copying the history of a KV v2 secret: its versions and its retention settings. */
 import { ask } from './ask.ts'
 import { type SecretSettings, settingsBody } from './kv2-settings.ts'
 import { inMount, readSecret, type SecretRead, type SecretVersion } from './kv2.ts'
@@ -6,7 +6,9 @@ import type { VaultRequester } from './requester.ts'
 
 type FoundSecret = Extract<SecretRead, { kind: 'found' }>
 
-/** Reads these versions, with their numbers as they are written. `gone` are those that are deleted or destroyed. */
+/**
+ * Reads the specified versions, preserving numbers exactly. `gone` lists the versions that are deleted or destroyed.
+ */
 export async function readVersions(
   client: VaultRequester,
   mount: string,
@@ -17,7 +19,8 @@ export async function readVersions(
   const found: FoundSecret[] = []
   const gone: number[] = []
   for (const { version, destroyed } of versions) {
-    // The time of a deletion may be in the future. Vault's clock decides, so only a read shows whether it is deleted.
+    // A deletion time may be in the future and depends on Vault's clock, so only a read shows whether the version is
+    // deleted.
     const read = destroyed ? undefined : await readSecret(client, mount, path, { version, exactNumbers: true, signal })
     if (read?.kind === 'found') found.push(read)
     else gone.push(version)
@@ -25,7 +28,7 @@ export async function readVersions(
   return { found, gone }
 }
 
-/** Changes the settings that are given, and keeps the others. */
+/** Updates the specified settings and leaves the others unchanged. */
 export async function writeSecretSettings(
   client: VaultRequester,
   mount: string,
@@ -37,7 +40,8 @@ export async function writeSecretSettings(
 
 export function stateOf({ destroyed, deletedAt, isScheduled }: SecretVersion): 'kept' | 'deleted' | 'destroyed' {
   if (destroyed) return 'destroyed'
-  // A request deletes at once, but by Vault's clock, which may be a little ahead of this one.
+  // An explicit deletion takes effect immediately, but its timestamp comes from Vault's clock, which may be slightly
+  // ahead of the local clock.
   const skew = isScheduled === true ? 0 : 60_000
   return deletedAt !== undefined && deletedAt <= Date.now() + skew ? 'deleted' : 'kept'
 }

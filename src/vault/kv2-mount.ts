@@ -18,14 +18,14 @@ import {
 } from './kv2.ts'
 import type { VaultRequester } from './requester.ts'
 
-/** What a mount needs to record changes. */
+/** The options that a mount needs to record changes. */
 export interface Recording extends Pick<KvMount, 'author' | 'isConnection'> {
-  /** Called after each request that has changed a path. */
+  /** Called after each request that changes a secret. */
   readonly onChange?: ((path: string) => void) | undefined
 }
 
 export interface KvMountOptions extends Recording {
-  /** Default false. */
+  /** See `KvMount`. Default false. */
   readonly patchesMarks?: boolean
   readonly signal?: AbortSignal | undefined
 }
@@ -70,7 +70,11 @@ export function kvMount(client: VaultRequester, mount: string, options: KvMountO
     },
     conflict(path) {
       const call = { method: 'POST', path: inMount(mount, 'data', path), address: client.address } as const
-      return new VaultError('vault-cas-mismatch', `${mount}/${path}: someone wrote it meanwhile: read it again`, call)
+      return new VaultError(
+        'vault-cas-mismatch',
+        `${mount}/${path}: the secret was modified concurrently; read it again before writing`,
+        call,
+      )
     },
   }
 }
@@ -96,11 +100,11 @@ export function kvState(path: string, stored: SecretVersions | undefined): KvSta
 }
 
 /**
- * Writes the version after `cas` (0: no version may exist). Throws 'vault-cas-mismatch' when the secret is at another
- * version. For any other VaultError, `effect` tells whether the write may have been done.
+ * Writes the version after `cas`; pass 0 if the secret must not exist yet. Throws 'vault-cas-mismatch' if the current
+ * version differs from `cas`. For any other VaultError, `effect` shows whether the write may have been applied.
  *
- * After a lost answer it reads the secret. If the next version has exactly these data, the write has succeeded. If
- * nothing has changed, a client with a `cluster` writes again.
+ * After a lost response, it reads the secret. If the next version contains exactly this data, the write succeeded. If
+ * the secret is unchanged, a client with the `cluster` option retries the write.
  */
 export async function writeSecret(
   client: VaultRequester,

@@ -1,21 +1,21 @@
-/** The three settings that a secret of KV version 2 can have of its own, and their form in Vault's API. */
+/** The three per-secret settings of KV v2, and their conversion to and from Vault's API format. */
 import type { Json } from '../base/sensitive/index.ts'
 
 export interface SecretSettings {
   readonly maxVersions?: number
   readonly casRequired?: boolean
-  /** A duration: `720h0m0s`. */
+  /** A duration such as `720h0m0s`. */
   readonly deleteVersionAfter?: string
 }
 
-/** The settings as Vault's API names them. */
+/** The settings under their Vault API names. */
 export type WireSettings = {
   readonly max_versions?: number | undefined
   readonly cas_required?: boolean | undefined
   readonly delete_version_after?: string | undefined
 }
 
-/** Leaves out the settings that have their default. */
+/** Converts settings from Vault's API format, omitting any that have their default value. */
 export function decodeSettings(wire: WireSettings): SecretSettings {
   const { max_versions: maxVersions = 0, cas_required, delete_version_after: deleteVersionAfter = '0s' } = wire
   return {

@@ -1,4 +1,7 @@
-/** What a token can do with secrets of KV version 2 without reading their values: list them, name their fields, replace some. */
+/**
+ * KV v2 operations that do not require permission to read values: listing secrets, listing their fields, and patching
+ * fields.
+ */
 import type { Json } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { JsonRecord } from './decode.ts'
@@ -6,7 +9,10 @@ import type { KvWritten, SecretData } from './kv-mount.ts'
 import { decodeVersions, decodeWritten, inMount, type SecretVersions } from './kv2.ts'
 import type { VaultRequester } from './requester.ts'
 
-/** The data of the newest version with null for each value. Undefined when there is none, or it is deleted. */
+/**
+ * Returns the keys of the latest version, with every value replaced by null. Returns undefined if the secret is missing
+ * or deleted.
+ */
 export async function readSubkeys(
   client: VaultRequester,
   mount: string,
@@ -18,8 +24,8 @@ export async function readSubkeys(
 }
 
 /**
- * Writes the version after `cas` from a JSON merge patch, in which null removes a key. Returns undefined when the secret
- * is deleted. Throws 'vault-cas-mismatch' when it is at another version.
+ * Writes the version after `cas` by applying a JSON merge patch, in which null removes a key. Returns undefined if the
+ * secret is deleted. Throws 'vault-cas-mismatch' if the current version differs from `cas`.
  */
 export async function patchSecret(
   client: VaultRequester,
@@ -34,8 +40,8 @@ export async function patchSecret(
 }
 
 /**
- * The versions of all secrets below a folder by their whole paths, with one request a folder. OpenBao and the embedded
- * server have this; HashiCorp Vault refuses it.
+ * Returns the versions of all secrets under a folder, keyed by full path, using one request per folder. Supported by
+ * OpenBao and the embedded server, but not by HashiCorp Vault.
  */
 export async function listSecretVersions(
   client: VaultRequester,

@@ -1,11 +1,11 @@
 /**
- * Reads and writes secrets of KV version 2. Callers give mount and path separately; this file puts `data/` or
+ * Reads and writes KV v2 secrets. Callers pass the mount and the path separately, and this file inserts `data/` or
  * `metadata/` between them.
  *
- * Invariant: the data of a secret are wrapped in `Sensitive` as soon as they are decoded.
+ * Invariant: a secret's data is wrapped in `Sensitive` as soon as it is decoded.
  *
- * `kv2-mount.ts` writes data, and `kv2-unread.ts` has what needs no right to read values. Left out:
- * destroying versions and mount settings.
+ * Data writes are in `kv2-mount.ts`, and operations that need no read permission are in `kv2-unread.ts`. Not supported:
+ * destroying versions, and mount settings.
  */
 import { type Bound, mapBounded } from '../base/concurrency/index.ts'
 import { sensitive } from '../base/sensitive/index.ts'
@@ -24,25 +24,30 @@ export type SecretRead =
       readonly version: number
       /** Unix ms. */
       readonly createdAt: number
-      /** Unix ms. When Vault will delete this version, because of `delete_version_after`. */
+      /** When Vault will delete this version because of `delete_version_after`, in Unix ms. */
       readonly expiresAt?: number
       readonly customMetadata: Readonly<Record<string, string>>
     }
   | {
-      /** The version exists, but its data are deleted. Check-and-set still counts this version. */
+      /** The version exists, but its data is deleted. It still counts for check-and-set. */
       readonly kind: 'deleted'
       readonly version: number
       readonly destroyed: boolean
-      /** Unix ms. When it was deleted; when it was created, for a version that was destroyed without being deleted. */
+      /**
+       * The deletion time in Unix ms, or the creation time if the version was destroyed without being deleted first.
+       */
       readonly changedAt: number
-      /** Its times show that `delete_version_after` deleted it. They do not for a version that was once undeleted. */
+      /**
+       * Set if the timestamps show that `delete_version_after` deleted the version. This cannot be detected if the
+       * version was ever undeleted.
+       */
       readonly isExpired?: true
       readonly customMetadata: Readonly<Record<string, string>>
     }
   | { readonly kind: 'absent' }
 
 export interface SecretMetadata {
-  /** 0 when metadata was written before any data. */
+  /** The latest version number, or 0 if the secret has metadata but no data yet. */
   readonly currentVersion: number
   /** Unix ms. */
   readonly updatedAt: number
@@ -53,33 +58,38 @@ export interface SecretVersion {
   readonly version: number
   /** Unix ms. */
   readonly createdAt: number
-  /** Unix ms. May be in the future (`delete_version_after`); until then the version can be read. */
+  /**
+   * The deletion time in Unix ms. With `delete_version_after` it can be in the future, and the version is readable
+   * until then.
+   */
   readonly deletedAt: number | undefined
   /** Set if `delete_version_after` is known to have set `deletedAt`. */
   readonly isScheduled?: true
   readonly destroyed: boolean
-  /** Who wrote it, where the server records that. */
+  /** Who wrote the version, if the server records it. */
   readonly createdBy?: string
-  /** The identity of its writer, where the server records that and the token had one. */
+  /** The writer's entity ID, if the server records it and the token had one. */
   readonly createdByEntity?: string
-  /** Whether a request deleted it. Only HashiCorp Vault 1.21 and later record that. */
+  /**
+   * Whether the version was deleted explicitly instead of expiring. Only HashiCorp Vault 1.21 and later record this.
+   */
   readonly isDeletedByRequest?: boolean
-  /** Who sent that request, and the entity of their token. */
+  /** Who deleted the version. `deletedByEntity` is the entity ID of their token. */
   readonly deletedBy?: string
   readonly deletedByEntity?: string
 }
 
 export interface SecretVersions extends SecretMetadata {
-  /** The oldest first. */
+  /** The secret's versions, oldest first. */
   readonly versions: readonly SecretVersion[]
-  /** Those that the secret has of its own. Not there when its mount decides all. */
+  /** The settings that override the mount's defaults. Omitted if the secret overrides none. */
   readonly settings?: SecretSettings
 }
 
 export interface ReadSecretOptions {
-  /** Default: the newest. */
+  /** The version to read. Default: the latest. */
   readonly version?: number | undefined
-  /** As in `VaultRequestOptions`, for data that are passed on unchanged. Default false. */
+  /** See `VaultRequestOptions`. Use it for data that must be passed on unchanged. Default false. */
   readonly exactNumbers?: boolean | undefined
   readonly signal?: AbortSignal | undefined
 }
@@ -109,9 +119,9 @@ export async function readSecret(
 }
 
 /**
- * Returns fields of a secret as plain strings, for a program that cannot go on without them. They come from one read,
- * and so from one version. Throws 'vault-no-field' when one is missing or is not a string. Plain strings show up when
- * printed; `readSecret` keeps them wrapped.
+ * Returns required fields of a secret as plain strings. All fields come from a single read, and so from the same
+ * version. Throws 'vault-no-field' if a field is missing or is not a string. Plain strings are visible when printed;
+ * use `readSecret` to keep the values wrapped.
  */
 export async function readFields<const Name extends string>(
   client: VaultRequester,
@@ -123,20 +133,25 @@ export async function readFields<const Name extends string>(
   const secret = await readSecret(client, mount, path, { signal })
   const call = { method: 'GET', path: inMount(mount, 'data', path), address: client.address } as const
   const missing = (what: string): VaultError => new VaultError('vault-no-field', `${mount}/${path}: ${what}`, call)
-  if (secret.kind === 'absent') throw missing('there is no such secret')
-  if (secret.kind === 'deleted') throw missing(`its newest version, ${secret.version}, is deleted`)
+  if (secret.kind === 'absent') throw missing('secret not found')
+  if (secret.kind === 'deleted') throw missing(`the latest version (${secret.version}) is deleted`)
   const data = new Map(Object.entries(secret.data.reveal()))
   const fields = names.map((name) => {
     const value = data.get(name)
     if (typeof value === 'string') return [name, value]
     throw missing(
-      value === undefined ? `it has no field ${name}` : `its field ${name} is not text; readSecret returns it as it is`,
+      value === undefined
+        ? `field ${name} not found`
+        : `field ${name} is not a string; use readSecret to read other types`,
     )
   })
   return Object.fromEntries(fields)
 }
 
-/** Soft-deletes whatever version is the newest by then. Does nothing when there is none. */
+/**
+ * Soft-deletes whichever version is the latest when Vault handles the request. Does nothing if the secret does not
+ * exist.
+ */
 export async function deleteSecret(
   client: VaultRequester,
   mount: string,
@@ -146,7 +161,7 @@ export async function deleteSecret(
   await ask(client, 'DELETE', inMount(mount, 'data', path), { signal, retry: false })
 }
 
-/** Soft-deletes exactly this version, or these: a newer one that was written meanwhile stays. */
+/** Soft-deletes only the specified versions, so a newer version written in the meantime is not affected. */
 export async function deleteSecretVersion(
   client: VaultRequester,
   mount: string,
@@ -168,7 +183,7 @@ export async function undeleteSecretVersion(
   await ask(client, 'POST', inMount(mount, 'undelete', path), { body: { versions: [version] }, signal })
 }
 
-/** Removes every version of the secret and all that Vault knows of it, for good. Does nothing when there is none. */
+/** Permanently deletes all versions and metadata of a secret. Does nothing if the secret does not exist. */
 export async function removeSecret(
   client: VaultRequester,
   mount: string,
@@ -178,7 +193,9 @@ export async function removeSecret(
   await ask(client, 'DELETE', inMount(mount, 'metadata', path), { signal })
 }
 
-/** Replaces the custom metadata as a whole (at most 64 keys of 128 bytes, values of 1 to 512). */
+/**
+ * Replaces all custom metadata. Vault allows up to 64 keys of at most 128 bytes each, with values of 1 to 512 bytes.
+ */
 export async function writeCustomMetadata(
   client: VaultRequester,
   mount: string,
@@ -190,8 +207,8 @@ export async function writeCustomMetadata(
 }
 
 /**
- * Creates the metadata of a secret that has none yet. The request sets only `cas_required: false`, which is the
- * default, so that existing custom metadata stay as they are.
+ * Creates a secret's metadata if it does not exist yet. The request sets only `cas_required: false`, which is the
+ * default, so existing custom metadata is left unchanged.
  */
 export async function createMetadata(
   client: VaultRequester,
@@ -203,8 +220,9 @@ export async function createMetadata(
 }
 
 /**
- * Changes the given keys of the custom metadata and keeps the others; null removes a key. Vault does this in one step,
- * so that two writers of different keys do not overwrite each other. Returns false when there is no such secret.
+ * Updates the specified keys of the custom metadata and leaves the others unchanged; null removes a key. The update is
+ * atomic, so concurrent writers of different keys do not overwrite each other. Returns false if the secret does not
+ * exist.
  */
 export async function patchCustomMetadata(
   client: VaultRequester,
@@ -228,7 +246,7 @@ export async function readMetadata(
   return data === undefined ? undefined : decodeMetadata(data)
 }
 
-/** Like `readMetadata`, with every version that Vault still knows, the oldest first. */
+/** Like `readMetadata`, but also returns every version that Vault still lists, oldest first. */
 export async function readSecretVersions(
   client: VaultRequester,
   mount: string,
@@ -249,7 +267,7 @@ export function decodeVersions(data: Field): SecretVersions {
   return { ...decodeMetadata(data), ...ownSettings(data), versions: decoded.sort((a, b) => a.version - b.version) }
 }
 
-/** Returns the direct children of a folder (`''`: of the mount). Names of folders end with `/`. */
+/** Returns the direct children of a folder, or of the mount if `prefix` is empty. Folder names end with `/`. */
 export async function listSecrets(
   client: VaultRequester,
   mount: string,
@@ -261,8 +279,8 @@ export async function listSecrets(
 }
 
 /**
- * Returns the paths of all secrets below a folder, relative to it and in code-unit order. Lists breadth first, with at
- * most `concurrency` requests at once. The first failure stops it.
+ * Returns the relative paths of all secrets under a folder, sorted by code unit. Lists folders breadth first, with at
+ * most `concurrency` requests in flight, and stops at the first failure.
  */
 export async function listAllSecrets(
   client: VaultRequester,
@@ -338,7 +356,7 @@ function decodeVersion(name: string, version: Field): SecretVersion {
     ...(deletedBy ? { deletedBy } : {}),
     ...(deletedByEntity ? { deletedByEntity } : {}),
     ...(isRequested === undefined ? {} : { isDeletedByRequest: isRequested }),
-    version: /^[1-9]\d{0,14}$/.test(name) ? Number(name) : version.refuse('under the number of a version'),
+    version: /^[1-9]\d{0,14}$/.test(name) ? Number(name) : version.refuse('keyed by a version number'),
     createdAt: version.at('created_time').time(),
     deletedAt: deletion.string() === '' ? undefined : deletion.time(),
     destroyed: version.at('destroyed').boolean(),
@@ -359,13 +377,18 @@ function decodeDeleted(metadata: Field): SecretRead {
   }
 }
 
-/** With milliseconds alone, as on the embedded server, whole seconds may be chance, so there it takes whole minutes. */
+/**
+ * Checks whether the timestamps indicate a scheduled deletion. With only millisecond precision (as on the embedded
+ * server), a whole-second difference could be a coincidence, so a whole-minute difference is required.
+ */
 function isTimed(created: Field, deleted: Field): boolean {
   const life = deleted.time() - created.time()
   return isWholeSecondsLater(created, deleted) && (fractionOf(created).length > 3 || life % 60_000 === 0)
 }
 
-/** `delete_version_after` adds whole seconds to the time of creation. */
+/**
+ * Checks whether the deletion is an exact number of seconds after the creation, as it is with `delete_version_after`.
+ */
 function isWholeSecondsLater(created: Field, deleted: Field): boolean {
   return deleted.time() > created.time() && fractionOf(created) === fractionOf(deleted)
 }

@@ -1,7 +1,7 @@
-/** Lets a client talk to a server in its own process: the same requests and answers as over HTTP, without sockets. */
+/** Connects a client to an in-process server, using the same requests and responses as HTTP but no sockets. */
 import { type Answered, type Carrier, type Exchange, ExchangeError, type TransportOptions } from './transport.ts'
 
-/** A server that answers HTTP requests given as objects. Never rejects. */
+/** A server that handles HTTP requests passed as objects. Its `answer` method never rejects. */
 export interface LocalServer {
   answer(request: Pick<Exchange, 'method' | 'path' | 'headers' | 'body'>): Promise<{
     readonly status: number
@@ -25,7 +25,7 @@ export class LocalCarrier implements Carrier {
     const { maxResponseBytes, now } = this.#options
     const sentAt = now()
     const { status, text } = await untilAborted(this.#server.answer({ method, path, headers, body }), signal)
-    // A text has no fewer bytes than characters.
+    // The string length is a lower bound on the size in bytes.
     if (text.length > maxResponseBytes) throw new ExchangeError('too-large', true, undefined)
     return { status, text, retryAfter: undefined, location: undefined, index: undefined, ms: now() - sentAt }
   }

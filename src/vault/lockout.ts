@@ -1,9 +1,15 @@
-/** User lockout: after failed logins Vault refuses a name for a while, with the right credentials too. AppRole counts by role ID. */
+/**
+ * Manages user lockout. After repeated failed logins, Vault temporarily rejects a user even with valid credentials. For
+ * AppRole, failures are counted per role ID.
+ */
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import { encodeFolder } from './path.ts'
 
-/** The locked names of the auth method with this accessor. Vault and OpenBao keep listing a name after its lockout expires. */
+/**
+ * Returns the locked-out users of the auth method with this accessor. Vault and OpenBao keep listing a user after the
+ * lockout expires.
+ */
 export async function listLockedOut(client: VaultClient, accessor: string, signal?: AbortSignal): Promise<string[]> {
   const { status, body } = await ask(client, 'GET', 'sys/locked-users', { signal })
   // Vault before 1.13 has no lockout.
@@ -14,13 +20,16 @@ export async function listLockedOut(client: VaultClient, accessor: string, signa
     .flatMap((mount) => mount.at('alias_identifiers').optional()?.strings() ?? [])
 }
 
-/** Also lets in whoever is locked out now. Vault ignores this setting in the request that enables a method. */
+/**
+ * Disables lockout for an auth method, which also unlocks currently locked users. This needs a separate request,
+ * because Vault ignores the setting when a method is enabled.
+ */
 export async function disableLockout(client: VaultClient, mount: string, signal?: AbortSignal): Promise<void> {
   const body = { user_lockout_config: { lockout_disable: true } }
   await ask(client, 'POST', `sys/auth/${encodeFolder(mount)}/tune`, { body, signal })
 }
 
-/** What an administrator runs in place of `disableLockout`. */
+/** Returns the `vault` command that is equivalent to `disableLockout`, for an administrator to run. */
 export function disableLockoutCommand(mount: string): string {
   return `vault auth tune -user-lockout-disable=true ${mount}`
 }

@@ -1,7 +1,8 @@
 /**
- * Keeps a refused secret ID from locking its role. By default Vault locks a role ID after five failed logins, and forgets
- * them only after a successful one or 15 minutes without a failure. So refused credentials are held back for longer than
- * that. Other credentials, and the same ones for another server, are sent at once.
+ * Prevents a rejected secret ID from locking out its role. By default, Vault locks a role ID after five failed logins,
+ * and resets the count only after a successful login or 15 minutes without a failure. Rejected credentials are
+ * therefore not retried until that period has passed. Different credentials, or the same credentials for a different
+ * server, are sent immediately.
  */
 import { createHash } from 'node:crypto'
 import { lstatSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
@@ -13,7 +14,10 @@ import { encodeFolder } from './path.ts'
 
 const PAUSE_MS = 16 * 60_000
 
-/** A folder for `refusalFolder` that survives a restart. systemd empties a private /tmp, but not a StateDirectory. */
+/**
+ * Returns a `refusalFolder` that survives a restart. Prefers systemd's StateDirectory, because systemd clears a private
+ * /tmp.
+ */
 export function refusalFolderOf(env: NodeJS.ProcessEnv): string {
   return env['STATE_DIRECTORY']?.split(':')[0] || env['TMPDIR'] || tmpdir()
 }
@@ -21,10 +25,13 @@ export function refusalFolderOf(env: NodeJS.ProcessEnv): string {
 export class LoginGuard {
   readonly #now: () => number
   readonly #folder: string | undefined
-  /** The last refusal, unless a file records it. */
+  /** The most recent rejected login. Used only if it could not be recorded in a file. */
   #last: { readonly digest: string; readonly at: number; readonly error: VaultError } | undefined
 
-  /** With a `folder`, a refusal is recorded as an empty file there, which this user's other processes obey too. */
+  /**
+   * If `folder` is set, a rejected login is recorded there as an empty file, so that the user's other processes also
+   * wait.
+   */
   constructor(now: () => number, folder: string | undefined) {
     this.#now = now
     this.#folder = folder
@@ -43,7 +50,7 @@ export class LoginGuard {
     try {
       return await loginAppRole(transport, { mount, roleId, secretId })
     } catch (error) {
-      // A role that is locked already gets a 403, which Vault does not count.
+      // Only a 400 is recorded. An already locked role gets a 403, which Vault does not count as a failed login.
       if (error instanceof VaultError && error.code === 'vault-bad-request') {
         const at = this.#now()
         if (file === undefined || !record(file, at)) this.#last = { digest, at, error }
@@ -52,13 +59,16 @@ export class LoginGuard {
     }
   }
 
-  /** A clock that is set back must not hold credentials back indefinitely. */
+  /** Uses the absolute difference, so that setting the clock back cannot block the credentials indefinitely. */
   #isRecent(at: number): boolean {
     return Math.abs(this.#now() - at) < PAUSE_MS
   }
 }
 
-/** The folder may be shared, so another user's file does not count. Nor does a folder that cannot be read stop a login. */
+/**
+ * Returns when the rejected login was recorded. Ignores files owned by other users, because the folder may be shared.
+ * Read errors are ignored too, so that they never block a login.
+ */
 function recordedAt(file: string): number | undefined {
   try {
     const found = lstatSync(file)
@@ -68,7 +78,7 @@ function recordedAt(file: string): number | undefined {
   }
 }
 
-/** False if the folder cannot be written, as in a read-only container. */
+/** Records a rejected login. Returns false if the folder is not writable, as in a read-only container. */
 function record(file: string, at: number): boolean {
   try {
     rmSync(file, { force: true })
@@ -83,6 +93,6 @@ function record(file: string, at: number): boolean {
 function heldBack(address: string, mount: string, file: string, refusedAt: number): VaultError {
   const path = `auth/${encodeFolder(mount)}/login`
   const until = `${new Date(refusedAt + PAUSE_MS).toISOString().slice(11, 19)} UTC`
-  const message = `POST ${path}: Vault refused this role ID and secret ID. To avoid locking the role, they are not sent again before ${until}. Install a new secret ID, or delete ${file} to retry now`
+  const message = `POST ${path}: Vault rejected this role ID and secret ID. To avoid locking out the role, they will not be retried until ${until}. Install a new secret ID, or delete ${file} to retry now`
   return new VaultError('vault-bad-request', message, { method: 'POST', path, address }, { status: 400 })
 }

@@ -1,20 +1,20 @@
 /**
- * Logs in to Vault: sends credentials and returns a token. Separate from `approle.ts`, which administers roles with a
- * `VaultClient`: a client needs a token provider first, and that needs only what is here.
+ * Logs in to Vault by exchanging credentials for a token. This is separate from `approle.ts`, which manages roles
+ * through a `VaultClient`, because a client requires a token provider and token providers depend only on this file.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { Field } from './decode.ts'
 import { encodeFolder, encodeName } from './path.ts'
 import type { VaultAnswer } from './refusals.ts'
 
-/** All that a token provider needs to log in: a POST without a token. `VaultClient` implements it. */
+/** The minimal interface that a token provider needs to log in: a POST without a token. `VaultClient` implements it. */
 export interface LoginTransport {
   readonly address: string
   login(path: string, body: Sensitive<Json>): Promise<VaultAnswer>
 }
 
 export interface AppRoleCredentials {
-  /** Where the auth method is mounted below `auth/`, for example `approle`. */
+  /** The mount path of the auth method relative to `auth/`, such as `approle`. */
   readonly mount: string
   readonly roleId: Sensitive<string>
   readonly secretId: Sensitive<string>
@@ -24,16 +24,18 @@ export interface LoginResult {
   readonly token: Sensitive<string>
   readonly accessor: string
   readonly policies: readonly string[]
-  /** Seconds the token lives; 0: for ever. */
+  /** The token's TTL in seconds. 0 means that it never expires. */
   readonly leaseSeconds: number
   readonly renewable: boolean
-  /** Requests the token is good for; 0: no limit. */
+  /** The number of requests that the token can be used for. 0 means unlimited. */
   readonly uses: number
-  /** `role_name` and the secret-id's metadata. */
+  /** Contains `role_name` and the secret ID's metadata. */
   readonly metadata: Readonly<Record<string, string>>
 }
 
-/** The token of a platform, such as that of a pod's service account, for the method Kubernetes or JWT. */
+/**
+ * Credentials for the Kubernetes or JWT auth method: a platform-issued token, such as a pod's service account token.
+ */
 export interface PlatformCredentials {
   readonly mount: string
   /** The name of the role. */
@@ -41,13 +43,16 @@ export interface PlatformCredentials {
   readonly jwt: Sensitive<string>
 }
 
-/** Wrong credentials are a VaultError 'vault-bad-request' (status 400). */
+/** Logs in with AppRole. Throws 'vault-bad-request' (status 400) if the credentials are invalid. */
 export async function loginAppRole(transport: LoginTransport, credentials: AppRoleCredentials): Promise<LoginResult> {
   const { mount, roleId, secretId } = credentials
   return logIn(transport, mount, sensitive<Json>({ role_id: roleId.reveal(), secret_id: secretId.reveal() }))
 }
 
-/** A token that the role does not admit is a VaultError 'vault-bad-request' or 'vault-denied'. */
+/**
+ * Logs in with a platform-issued token. Throws 'vault-bad-request' or 'vault-denied' if the role does not accept the
+ * token.
+ */
 export async function loginPlatform(
   transport: LoginTransport,
   { mount, role, jwt }: PlatformCredentials,
@@ -55,7 +60,10 @@ export async function loginPlatform(
   return logIn(transport, mount, sensitive<Json>({ role, jwt: jwt.reveal() }))
 }
 
-/** A wrong name or password is a VaultError 'vault-bad-request'; a user who is locked out gets 'vault-denied'. */
+/**
+ * Logs in with a user name and password. Throws 'vault-bad-request' if either is wrong, or 'vault-denied' if the user
+ * is locked out.
+ */
 export async function loginUser(
   transport: LoginTransport,
   { mount, name }: { readonly mount: string; readonly name: string },
@@ -91,7 +99,7 @@ export function loginResultOf(body: Field): LoginResult {
   }
 }
 
-/** Whether the text is printable ASCII without spaces, and so fits into a header. */
+/** Checks whether a string is printable ASCII without spaces, and can therefore be sent in a header. */
 export function isToken(text: string): boolean {
   return /^[\x21-\x7e]+$/.test(text)
 }

@@ -1,17 +1,17 @@
 /**
- * Helps callers to go on after a lost answer: when a connection broke, or the answer was a 5xx, nobody knows whether a
- * write was done. It must not simply be repeated: the caller first reads what is there.
+ * Helps callers recover from a lost response. After a broken connection or a 5xx, it is unknown whether a write was
+ * applied, so the caller must read the current state before retrying.
  */
 import { VaultError } from './errors.ts'
 
-/** When a cluster changes its active node, one answer is lost, and with bad luck a second one. */
+/** Allows for two lost responses. A failover loses one response, and occasionally a second. */
 export const MAX_ATTEMPTS = 3
 
 export function isLostAnswer(error: unknown): error is VaultError {
   return error instanceof VaultError && error.effect === 'unknown'
 }
 
-/** Runs `work`, and runs it again after a lost answer. So `work` has to begin by reading what is there. */
+/** Runs `work` and retries it after a lost response. `work` must start by reading the current state. */
 export async function againAfterLostAnswer<T>(work: () => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
     try {

@@ -1,8 +1,8 @@
-/** Decides which requests name the namespace. */
+/** Determines which requests include the namespace header. */
 
 /**
- * The paths below `sys/` that Vault Enterprise documents as restricted to the root namespace, with everything below
- * them. OpenBao refuses most of them in a namespace too.
+ * The `sys/` paths, including their subpaths, that Vault Enterprise documents as restricted to the root namespace.
+ * OpenBao also rejects most of them inside a namespace.
  */
 const ROOT_ONLY: readonly string[] = `
   audit audit-hash config/auditing config/cors config/group-policy-application config/reload config/state config/ui
@@ -15,7 +15,7 @@ const ROOT_ONLY: readonly string[] = `
   .split(/\s+/)
   .map((path) => `sys/${path}/`)
 
-/** `path` is below `/v1/`. */
+/** Returns the namespace header for a request, if it needs one. `path` is relative to `/v1/`. */
 export function namespaceHeader(namespace: string | undefined, path: string): Readonly<Record<string, string>> {
   if (namespace === undefined || ROOT_ONLY.some((root) => `${path}/`.startsWith(root))) return {}
   return { 'x-vault-namespace': namespace }

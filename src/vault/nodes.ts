@@ -1,21 +1,21 @@
 /**
- * Chooses the node to ask when several addresses of a cluster are known: the active node. It is found with
- * `sys/health`, which every node answers without a token. The search is repeated when the chosen node is silent, sealed
- * or knows no active node.
+ * Selects the active node when a cluster has several addresses. It is found with `sys/health`, which every node serves
+ * without a token. The search is repeated if the selected node does not respond, is sealed, or reports that there is no
+ * active node.
  *
- * If no node is active, a standby is chosen: it passes on what it cannot answer itself. If there is no standby either,
- * the addresses are tried in turn. So a node that was removed from its cluster, and has old data, is asked only when
- * there is no other.
+ * If no node is active, a standby is selected, which forwards the requests that it cannot serve. If there is no standby
+ * either, the addresses are tried in turn. This way, a node that was removed from its cluster and has stale data is
+ * used only as a last resort.
  */
 
-/** Returns the HTTP status of `sys/health`; undefined when nothing answers. */
+/** Returns the HTTP status of `sys/health`, or undefined if the node does not respond. */
 export type AskHealth = (address: string, signal: AbortSignal) => Promise<number | undefined>
 
-/** How long a node may take to answer: a frozen process accepts connections and never answers. */
+/** The timeout for a health check. A hung process accepts connections but never responds. */
 const MAX_LOOK_MS = 2000
 
 const ACTIVE = 200
-/** Standby, and performance standby of Vault Enterprise. */
+/** The `sys/health` statuses of a standby (429) and of a Vault Enterprise performance standby (473). */
 const STANDBY: ReadonlySet<number | undefined> = new Set([429, 473])
 
 export class Nodes {
@@ -23,10 +23,10 @@ export class Nodes {
   #left: string | undefined
   #search: Promise<string> | undefined
 
-  /** The address to ask now. */
+  /** Returns the address to send the next request to. */
   async current(addresses: readonly string[], ask: AskHealth): Promise<string> {
     if (this.#current !== undefined) return this.#current
-    // All requests that lost their node wait for one search.
+    // Concurrent requests share a single search.
     this.#search ??= findServing(addresses, ask)
       .then((found) => (this.#current = found ?? nextOf(addresses, this.#left)))
       .finally(() => {
@@ -35,7 +35,7 @@ export class Nodes {
     return this.#search
   }
 
-  /** Call this when the node failed to serve a request: the next request searches again. */
+  /** Marks a node as failed, so that the next request searches for a node again. */
   leave(address: string): void {
     if (this.#current !== address) return
     this.#current = undefined
@@ -48,22 +48,22 @@ function nextOf(addresses: readonly string[], left: string | undefined): string 
   return addresses[next % addresses.length] ?? ''
 }
 
-/** Returns the active node as soon as it answers, else the first standby in the order of the addresses. */
+/** Returns the active node as soon as it responds. If there is none, returns the first standby in `addresses`. */
 async function findServing(addresses: readonly string[], ask: AskHealth): Promise<string | undefined> {
   const controller = new AbortController()
   const timer = setTimeout(() => controller.abort(), MAX_LOOK_MS)
   try {
     return await new Promise<string | undefined>((resolve, reject) => {
-      const looks = addresses.map(async (address) => {
+      const checks = addresses.map(async (address) => {
         const status = await ask(address, controller.signal)
         if (status === ACTIVE) resolve(address)
         return status
       })
-      Promise.all(looks).then((found) => resolve(addresses.find((_, index) => STANDBY.has(found[index]))), reject)
+      Promise.all(checks).then((found) => resolve(addresses.find((_, index) => STANDBY.has(found[index]))), reject)
     })
   } finally {
     clearTimeout(timer)
-    // Nodes that have not answered by now are not waited for.
+    // Cancel the health checks that are still pending.
     controller.abort()
   }
 }

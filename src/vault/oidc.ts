@@ -1,21 +1,24 @@
-/** The two requests of a browser login with an OIDC method at `auth/<mount>`. */
+/** The two requests that make up a browser login with the OIDC auth method at `auth/<mount>`. */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import { type LoginResult, loginResultOf } from './login.ts'
 import { encodeFolder } from './path.ts'
 
-/** Where `plenum login` and `vault login` wait for the browser. */
+/** The callback URL that `plenum login` and `vault login` listen on for the browser's redirect. */
 export const CLI_CALLBACK = 'http://localhost:8250/oidc/callback'
 
 export interface OidcRequest {
   readonly mount: string
   readonly role: string
-  /** Vault finishes the login only for a caller that knows it. */
+  /** The client nonce. Vault completes the login only if the callback request includes the same value. */
   readonly nonce: Sensitive<string>
 }
 
-/** The provider's login page. Empty if there is no such role, or it does not allow `CLI_CALLBACK`. */
+/**
+ * Returns the URL of the identity provider's login page. It is empty if the role does not exist or does not allow
+ * `CLI_CALLBACK`.
+ */
 export async function startOidcLogin(
   client: VaultClient,
   { mount, role, nonce }: OidcRequest,
@@ -28,7 +31,7 @@ export async function startOidcLogin(
   return body.at('data').at('auth_url').string()
 }
 
-/** A person whom the role does not admit is a VaultError 'vault-bad-request'. */
+/** Completes an OIDC login. Throws 'vault-bad-request' if the role does not accept the user. */
 export async function finishOidcLogin(
   client: VaultClient,
   { mount, nonce }: OidcRequest,

@@ -1,11 +1,13 @@
-/** How many requests a client may have under way at once: a fixed number, or one that adapts to the server. */
+/** Concurrency limits for a client's requests, either fixed or adapted to the server. */
 import { Pace } from '../base/concurrency/index.ts'
 
 export const CONNECTIONS = 32
-/** The most connections to one server. Only a distant server gets so many, and every server can take them. */
+/**
+ * The maximum number of connections to one server. It is reached only with high latency, and any server can handle it.
+ */
 const MAX_CONNECTIONS = 256
 
-/** Makes a `pace` for clients that send many requests to a server that may be far away. */
+/** Creates an adaptive `pace` for clients that send many requests to a server that may have high latency. */
 export function newPace(): Pace {
   return new Pace({ least: CONNECTIONS, most: MAX_CONNECTIONS })
 }

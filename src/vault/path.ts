@@ -1,8 +1,8 @@
 /**
- * Encodes mounts, paths and names for URLs below `/v1/`.
+ * Encodes mounts, paths and names for URLs under `/v1/`.
  *
- * Invariant: an encoded path stays below the prefix that it is appended to, whatever the text was: no empty segment, no
- * `.` and `..`, no query, no fragment, and no new separator once the server has percent-decoded the path.
+ * Invariant: for any input, an encoded path cannot escape the prefix that it is appended to. It contains no empty, `.`
+ * or `..` segments, no query and no fragment, and gains no extra separators when the server percent-decodes it.
  */
 import { VaultUsageError } from './errors.ts'
 
@@ -14,34 +14,35 @@ export function encodePath(path: string): string {
     .join('/')
 }
 
-/**
- * Like `encodePath`; one `/` at the end is allowed and dropped, as mounts (`secret/`) and folders (`a/b/`) are written.
- */
+/** Like `encodePath`, but accepts and removes one trailing `/`, as used in mounts (`secret/`) and folders (`a/b/`). */
 export function encodeFolder(path: string): string {
   return encodePath(path.endsWith('/') ? path.slice(0, -1) : path)
 }
 
-/** Encodes a name that may hold no `/`: of a policy or a role. */
+/** Encodes a name that must not contain `/`, such as a policy or role name. */
 export function encodeName(name: string): string {
-  if (name.includes('/')) throw refused(name, 'a name may not hold "/"')
+  if (name.includes('/')) throw refused(name, 'a name must not contain "/"')
   return encodeSegment(name, name)
 }
 
-/** Refuses a path that `encodePath` cannot have made. `VaultClient.request` calls this as a last safeguard. */
+/**
+ * Throws if the path could not have been produced by `encodePath`. `VaultClient.request` calls this as a final
+ * safeguard.
+ */
 export function checkEncoded(path: string): void {
   if (!/^[\w\-.!~*'()%:@+,;=$&]+(?:\/[\w\-.!~*'()%:@+,;=$&]+)*$/.test(path)) {
-    throw refused(path, 'it is empty or not percent-encoded: use encodePath')
+    throw refused(path, 'it is empty or not percent-encoded; use encodePath')
   }
-  if (/(?:^|\/)(?:\.|%2e){1,2}(?:\/|$)/i.test(path)) throw refused(path, 'it has a relative segment')
+  if (/(?:^|\/)(?:\.|%2e){1,2}(?:\/|$)/i.test(path)) throw refused(path, 'it contains a "." or ".." segment')
 }
 
 function encodeSegment(segment: string, path: string): string {
-  if (segment === '') throw refused(path, 'it has an empty segment: no "/" at either end, no "//"')
-  if (segment === '.' || segment === '..') throw refused(path, 'it has a relative segment')
-  if (/\p{Surrogate}/u.test(segment)) throw refused(path, 'it holds half a surrogate pair')
+  if (segment === '') throw refused(path, 'it must not be empty, start or end with "/", or contain "//"')
+  if (segment === '.' || segment === '..') throw refused(path, 'it contains a "." or ".." segment')
+  if (/\p{Surrogate}/u.test(segment)) throw refused(path, 'it contains an unpaired Unicode surrogate')
   return encodeURIComponent(segment)
 }
 
 function refused(path: string, why: string): VaultUsageError {
-  return new VaultUsageError('vault-path', path, `the Vault path ${JSON.stringify(path)} cannot be used: ${why}`)
+  return new VaultUsageError('vault-path', path, `invalid Vault path ${JSON.stringify(path)}: ${why}`)
 }

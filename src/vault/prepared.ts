@@ -1,4 +1,4 @@
-/** Encodes a request for the client, and knows which of its texts no error may repeat. */
+/** Encodes a request for the client, and collects the secret values that must be redacted from errors. */
 import { exactJsonText, type Json, redactor, Sensitive, sensitive } from '../base/sensitive/index.ts'
 import type { VaultRequestOptions } from './client-options.ts'
 import type { VaultCall, VaultMethod } from './errors.ts'
@@ -6,16 +6,16 @@ import { namespaceHeader } from './namespace.ts'
 import { checkEncoded } from './path.ts'
 import type { Redact } from './refusals.ts'
 
-/** What a client adds to each of its requests. */
+/** The values that a client adds to every request. */
 export interface Sender {
   readonly namespace: string | undefined
   readonly mark: Readonly<Record<string, string>>
 }
 
-/** A request, encoded once for all of its attempts. */
+/** An encoded request, reused for all attempts. */
 export interface Prepared extends Omit<VaultCall, 'address'> {
   readonly verb: string
-  /** `?list=true`, or nothing. */
+  /** The query string, such as `?list=true`, or an empty string. */
   readonly query: string
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | undefined
@@ -60,7 +60,10 @@ export function prepare(
   }
 }
 
-/** Builds the redactor only when there is a text to redact: most answers have none. */
+/**
+ * Returns a function that redacts the token and the request's secrets. The redactor is built lazily, because most
+ * responses contain no error message.
+ */
 export function redactorFor(prepared: Prepared, token: Sensitive<string>): Redact {
   let redact: Redact | undefined
   return (text, longest) => {

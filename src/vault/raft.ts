@@ -1,21 +1,21 @@
-/** The members of a cluster on raft storage, and which of them leads. */
+/** Reads the members and the leader of a Raft cluster, and joins nodes to it. */
 import { parseUrl } from './address.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 
 export interface RaftMember {
   readonly name: string
-  /** Its `api_addr`. Undefined if the leader has not heard from it lately. */
+  /** The member's `api_addr`. Undefined if the leader has not heard from the member recently. */
   readonly address: string | undefined
   readonly isVoter: boolean
   readonly isHealthy: boolean
-  /** How many entries of the leader's log it lacks. */
+  /** How many log entries the member is behind the leader. */
   readonly lag: number
 }
 
 /**
- * The address of the active node, as this unsealed node knows it, and the last entry of the raft log that this node has
- * stored. Needs no token. Undefined during an election.
+ * Returns the active node's address as reported by this unsealed node, and the index of the last Raft log entry that
+ * this node has stored. Returns undefined during an election. Does not require a token.
  */
 export async function readLeader(
   client: VaultClient,
@@ -28,7 +28,10 @@ export async function readLeader(
   return address === '' ? undefined : { address, logIndex, isSelf: body.at('is_self').optional()?.boolean() ?? false }
 }
 
-/** The leader's list. Only this tells who belongs to the cluster: a removed node goes on answering like a standby. */
+/**
+ * Returns the leader's list of members. This is the only reliable source of membership, because a removed node keeps
+ * responding like a standby.
+ */
 export async function readRaftMembers(client: VaultClient, signal?: AbortSignal): Promise<RaftMember[]> {
   const read = async (path: string) => (await ask(client, 'GET', path, { signal })).body.at('data')
   const members = (await read('sys/storage/raft/configuration')).at('config').at('servers').items()
@@ -55,12 +58,15 @@ export async function readRaftMembers(client: VaultClient, signal?: AbortSignal)
   return found.map(({ index, ...member }) => ({ ...member, lag: newest - index }))
 }
 
-/** An `api_addr` may have `:443` or a slash at its end, which the `address` of a client never has. */
+/**
+ * Normalises an `api_addr` to match a client's `address`, by removing a default port such as `:443` and any trailing
+ * slash.
+ */
 function asClientsWrite(address: string): string {
   return (parseUrl(address)?.href ?? address).replace(/\/+$/, '')
 }
 
-/** Tells an empty node where its cluster is. Needs no token: the node proves itself with the seal. */
+/** Joins an uninitialised node to a cluster. Does not require a token, because the node authenticates with its seal. */
 export async function joinRaft(
   client: VaultClient,
   leader: string,

@@ -1,9 +1,9 @@
 /**
- * Passes somebody else's request on to a Vault, and returns the answer as it came. Unlike `VaultClient` it has no token
- * and judges no answer.
+ * Forwards another client's request to Vault and returns the response unchanged. Unlike `VaultClient`, it has no token
+ * of its own and does not interpret responses.
  *
- * Invariants: a request goes to the given addresses alone, even if a node redirects elsewhere. After a failure, another
- * node gets the request only if it was a read or was never sent.
+ * Invariants: requests are sent only to the configured addresses, even if a node redirects elsewhere. A failed request
+ * is retried on another node only if it was a read or was never sent.
  */
 import { parseAddress, parseUrl } from './address.ts'
 import type { VaultClientOptions } from './client-options.ts'
@@ -17,9 +17,9 @@ import { type Answered, ExchangeError, Transport } from './transport.ts'
 
 export interface Relayed {
   readonly method: VaultMethod
-  /** Below `/v1/`, percent-encoded. The caller has made sure that it stays there. */
+  /** The percent-encoded path relative to `/v1/`. The caller must ensure that it cannot escape that prefix. */
   readonly path: string
-  /** With its `?`, or empty. */
+  /** The query string including the leading `?`, or an empty string. */
   readonly query: string
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | undefined
@@ -43,7 +43,7 @@ export class Relay {
     this.#transport = new Transport({ ...tls, ...limits, now: Date.now })
   }
 
-  /** @throws {VaultError} if no node answers */
+  /** @throws {VaultError} if no node responds */
   async pass(request: Relayed): Promise<Answered> {
     for (let others = this.#addresses.length - 1; ; others -= 1) {
       const address = await this.#servingAddress()
@@ -57,7 +57,7 @@ export class Relay {
         const isHarmless = !error.sent || request.method === 'GET'
         if (others > 0 && isHarmless && error.kind === 'failed') continue
         const { code, text } = this.#explain(error)
-        const message = `cannot reach Vault at ${address}: ${text}${isHarmless ? '' : '; the write may have been done'}`
+        const message = `cannot reach Vault at ${address}: ${text}${isHarmless ? '' : '; the write may have succeeded'}`
         throw new VaultError(code, message, { ...request, address }, { effect: isHarmless ? 'none' : 'unknown' })
       }
     }
@@ -75,7 +75,7 @@ export class Relay {
     this.#nodes.leave(address)
     const second = active === undefined ? answered : await this.#send(active, request)
     if (second.location === undefined) return second
-    const message = `Vault at ${address} redirects to an address that is not declared as one of its nodes`
+    const message = `Vault at ${address} redirected to an address that is not one of its configured nodes`
     throw new VaultError('vault-unreachable', message, { ...request, address })
   }
 
@@ -102,7 +102,7 @@ export class Relay {
         return (await this.#transport.exchange({ origin, path, method: 'GET', headers: {}, body: undefined, signal }))
           .status
       } catch (error) {
-        // If every node is silent, the request itself fails in the same way and says why.
+        // If no node responds, the actual request fails in the same way and reports the cause.
         if (error instanceof ExchangeError) return undefined
         throw error
       }
@@ -110,9 +110,9 @@ export class Relay {
   }
 
   #explain({ kind, cause, sent }: ExchangeError): { readonly code: VaultErrorCode; readonly text: string } {
-    if (kind === 'aborted') return { code: 'vault-timeout', text: 'it did not answer in time' }
+    if (kind === 'aborted') return { code: 'vault-timeout', text: 'the request timed out' }
     if (kind === 'too-large')
-      return { code: 'vault-too-large', text: `its answer has more than ${MAX_ANSWER_BYTES} bytes` }
+      return { code: 'vault-too-large', text: `the response is larger than ${MAX_ANSWER_BYTES} bytes` }
     return explainFailure(cause, sent, this.#options.addressFrom)
   }
 }

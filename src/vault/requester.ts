@@ -1,4 +1,7 @@
-/** What the typed functions of this folder need to reach a Vault. `VaultClient` is one, and the web UI has its own. */
+/**
+ * The interface that the typed functions in this folder use to send requests. `VaultClient` implements it, and the web
+ * UI has its own implementation.
+ */
 import type { Bound } from '../base/concurrency/index.ts'
 import type { VaultRequestOptions } from './client-options.ts'
 import type { VaultMethod } from './errors.ts'
@@ -6,12 +9,13 @@ import type { VaultAnswer } from './refusals.ts'
 
 export interface VaultRequester {
   readonly address: string
-  /** How many requests may be under way at once. */
+  /** The maximum number of concurrent requests. */
   readonly pace: Bound
-  /** Whether `writeSecret` writes again after a lost response when nothing has changed. */
+  /** Whether `writeSecret` retries after a lost response if the secret is unchanged. */
   readonly repeatsCheckedWrites: boolean
   /**
-   * `path` is below `/v1/` and percent-encoded. Resolves for a 2xx, and for a 404 without error messages.
+   * Sends a request. `path` is percent-encoded and relative to `/v1/`. Resolves for a 2xx, and for a 404 without error
+   * messages.
    * @throws {VaultError}
    */
   request(method: VaultMethod, path: string, options?: VaultRequestOptions): Promise<VaultAnswer>

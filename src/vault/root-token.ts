@@ -1,12 +1,13 @@
-/** Root tokens: a new one for a quorum of shares, and those that are valid now. */
+/** Generates a root token from a quorum of key shares, and lists the valid root tokens. */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { listTokens } from './accessors.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 
 /**
- * OpenBao serves `generate-root-token` to administrators, and `generate-root` to anybody if its listener allows that.
- * HashiCorp Vault has only the second. Undefined if the shares are too few. No attempt of this call is left open.
+ * Generates a root token. Returns undefined if there are too few shares, and always cancels an unfinished attempt.
+ * OpenBao offers `generate-root-token` to administrators, and `generate-root` to anyone if its listener allows it.
+ * HashiCorp Vault has only `generate-root`.
  */
 export async function generateRoot(
   client: VaultClient,
@@ -34,7 +35,9 @@ export async function generateRoot(
   }
 }
 
-/** The accessors of all valid root tokens. Needs `sudo`, and one request for each service token of the Vault. */
+/**
+ * Returns the accessors of all valid root tokens. Requires `sudo`, and sends one request per service token in Vault.
+ */
 export async function listRootTokens(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
   return (await listTokens(client, signal)).flatMap(({ accessor, policies }) =>
     policies.includes('root') ? accessor : [],

@@ -1,4 +1,4 @@
-/** What guards a whole Vault: its audit devices and its rate limit. */
+/** Manages Vault's server-wide safeguards: audit devices and the rate limit. */
 import { ask, askForKeys } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'
@@ -6,19 +6,22 @@ import { encodeName } from './path.ts'
 
 export interface RateLimit {
   readonly name: string
-  /** Requests a second, from each address. */
+  /** Requests per second, per client address. */
   readonly rate: number
 }
 
 const LIMITS = 'sys/quotas/rate-limit'
 
-/** Their names. Needs `sudo`. */
+/** Returns the names of the enabled audit devices. Requires `sudo`. */
 export async function listAuditDevices(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
   const { body } = await ask(client, 'GET', 'sys/audit', { signal })
   return Object.keys(body.at('data').optional()?.record() ?? {}).map((path) => path.slice(0, -1))
 }
 
-/** OpenBao refuses this: it takes audit devices from its configuration file alone. */
+/**
+ * Enables an audit device. OpenBao rejects this request, because it only accepts audit devices from its configuration
+ * file.
+ */
 export async function enableAuditDevice(
   client: VaultClient,
   { name, type, options }: { readonly name: string; readonly type: string; readonly options: JsonRecord },
@@ -27,7 +30,7 @@ export async function enableAuditDevice(
   await ask(client, 'PUT', `sys/audit/${encodeName(name)}`, { body: { type, options }, signal, retry: 'checked' })
 }
 
-/** The limit that counts for all paths. A Vault has one at most. */
+/** Returns the global rate limit, which applies to all paths. Vault allows at most one. */
 export async function readRateLimit(client: VaultClient, signal?: AbortSignal): Promise<RateLimit | undefined> {
   for (const name of await askForKeys(client, LIMITS, signal)) {
     const { body } = await ask(client, 'GET', `${LIMITS}/${encodeName(name)}`, { signal })

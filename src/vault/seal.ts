@@ -1,4 +1,7 @@
-/** Initialises and unseals a Vault. All requests but one need no token, and work while the Vault is sealed. */
+/**
+ * Initialises and unseals Vault. Except for `makeRecoveryKeys`, these requests need no token and work while Vault is
+ * sealed.
+ */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
@@ -9,14 +12,14 @@ export interface SealStatus {
   readonly sealed: boolean
   /** `shamir` or the kind of auto-unseal. */
   readonly type: string
-  /** Key shares needed, and made. Both 0 before initialisation. */
+  /** The number of key shares required to unseal, out of `shares` in total. Both are 0 before initialisation. */
   readonly threshold: number
   readonly shares: number
-  /** Shares given so far. */
+  /** The number of key shares submitted so far. */
   readonly progress: number
   readonly version: string
   readonly storageType: string | undefined
-  /** Undefined while sealed. A restored snapshot brings its own. */
+  /** Undefined while Vault is sealed. Restoring a snapshot replaces the ID with the snapshot's. */
   readonly clusterId?: string | undefined
 }
 
@@ -26,7 +29,7 @@ export interface KeySplit {
 }
 
 export interface InitialKeys {
-  /** Key shares, hexadecimal. This is the only time that Vault shows them. */
+  /** The key shares in hexadecimal. Vault never returns them again. */
   readonly keys: readonly Sensitive<string>[]
   readonly rootToken: Sensitive<string>
 }
@@ -37,8 +40,8 @@ export async function sealStatus(client: VaultClient, signal?: AbortSignal): Pro
 }
 
 /**
- * Works once in the life of a Vault; later calls throw 'vault-bad-request'. So it is not sent again when the answer is
- * lost: the keys are lost with it. A Vault that unseals itself needs `recovery`, and gives recovery keys.
+ * Initialises Vault. This works only once, and later calls throw 'vault-bad-request'. The request is therefore never
+ * retried: if the response is lost, so are the keys. With auto-unseal, set `recovery` to get recovery keys.
  */
 export async function initialize(
   client: VaultClient,
@@ -58,7 +61,9 @@ export async function initialize(
   }
 }
 
-/** For an OpenBao that initialised itself, and so has none. Needs an administrator's token. */
+/**
+ * Generates recovery keys for a self-initialised OpenBao, which starts without any. Requires an administrator's token.
+ */
 export async function makeRecoveryKeys(
   client: VaultClient,
   { shares, threshold }: KeySplit,
@@ -68,7 +73,7 @@ export async function makeRecoveryKeys(
   return reply.body.at('data').at('keys').strings().map(sensitive)
 }
 
-/** Gives one key share (hexadecimal or base64). Below the threshold the status comes back still sealed. */
+/** Submits one key share (hexadecimal or base64). The returned status stays sealed until the threshold is reached. */
 export async function unseal(client: VaultClient, key: Sensitive<string>, signal?: AbortSignal): Promise<SealStatus> {
   const body = key.map((clear): Json => ({ key: clear }))
   const reply = await ask(client, 'POST', 'sys/unseal', { body, signal, retry: false })

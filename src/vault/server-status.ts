@@ -1,9 +1,11 @@
-/** `sys/plenum/status`: how Plenum's own server is doing. No other Vault has this path. */
+/**
+ * Reads the status of Plenum's embedded server from `sys/plenum/status`. Other Vault servers do not have this endpoint.
+ */
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { Field } from './decode.ts'
 
-/** Points in time are unix milliseconds. */
+/** The embedded server's status. Timestamps are in Unix ms. */
 export interface ServerStatus {
   /** Plenum's version. */
   readonly version: string
@@ -13,7 +15,7 @@ export interface ServerStatus {
   readonly key: { readonly term: number; readonly installed: number; readonly encryptions: number }
   readonly tokens: number
   readonly leases: number
-  /** Sorted by path. */
+  /** The audit devices, sorted by path. */
   readonly audit: readonly AuditDeviceHealth[]
 }
 
@@ -23,17 +25,22 @@ export interface AuditDeviceHealth {
   readonly place: string
   readonly stored: number
   readonly refused: number
-  /** `undefined` while it takes entries. */
+  /** When the device started failing. Undefined while it accepts log entries. */
   readonly failingSince: number | undefined
-  /** Also there for a device that takes entries again. */
+  /** The most recent failure. Remains set after the device has recovered. */
   readonly lastFailure: { readonly time: number; readonly reason: string } | undefined
-  /** In bytes; `undefined` for a device without a disk, and for what is not known. */
+  /**
+   * Disk space in bytes. Undefined if the device does not write to disk; individual values are undefined if unknown.
+   */
   readonly disk:
     | { readonly free: number | undefined; readonly reserve: number; readonly held: number | undefined }
     | undefined
 }
 
-/** @throws {VaultError} 'vault-denied' when the token may not read this, 'vault-not-found' when it is another server */
+/**
+ * @throws {VaultError} 'vault-denied' if the token lacks permission, or 'vault-not-found' if this is not the embedded
+ * server
+ */
 export async function serverStatus(client: VaultClient, signal?: AbortSignal): Promise<ServerStatus> {
   const reply = await ask(client, 'GET', 'sys/plenum/status', { signal })
   const data = reply.body.at('data')

@@ -1,6 +1,7 @@
 /**
- * Reads a service's credential folder. Beside `role_id` and `secret_id` it has `service.json`, which says where Vault is
- * and which secrets to read, because a service's role may not list them. That file holds no secret.
+ * Reads a service's credential folder. In addition to `role_id` and `secret_id`, the folder contains `service.json`,
+ * which specifies Vault's address and the secrets to read, because a service's role is not allowed to list them.
+ * `service.json` contains no secrets.
  */
 import { join } from 'node:path'
 import { sensitive } from '../base/sensitive/index.ts'
@@ -16,31 +17,31 @@ import { clusterIdsAt, readClusterId } from './cluster-id.ts'
 
 export const SERVICE_FILE = 'service.json'
 
-/** Where the Vault of a credential folder is. */
+/** How to connect to the Vault that a credential folder belongs to. */
 export interface FolderVault {
-  /** The nodes of one Vault. */
+  /** The addresses of the Vault cluster's nodes. */
   readonly addresses: readonly string[]
   readonly namespace?: string | undefined
-  /** The name of a PEM file in the folder. */
+  /** The name of the CA certificate file (PEM) in the folder. */
   readonly authority?: string | undefined
 }
 
 export interface ServiceFile extends FolderVault {
   readonly format: 1
-  /** Of the Vault that issued the credentials. Absent in the folders of older releases. */
+  /** The cluster ID of the Vault that issued the credentials. Missing in folders written by older releases. */
   readonly clusterId?: string | undefined
   readonly mount: string
-  /** The folder of the secrets, below the mount. */
+  /** The folder that contains the secrets, relative to the mount. */
   readonly path: string
   readonly secrets: readonly string[]
-  /** The fields that hold bytes as base64, each as `secret.field`. */
+  /** The fields that contain base64-encoded binary data, each as `secret.field`. */
   readonly binary: readonly string[]
-  /** The variables that hold an operator's login. */
+  /** The names of the environment variables that contain an operator's credentials. */
   readonly withheld: readonly string[]
-  /** The files that this one was made from, and their times of change. */
+  /** The files that `service.json` was generated from. `stamp` records their modification times. */
   readonly sources: readonly string[]
   readonly stamp: string
-  /** The hub has no other project, so this one need not be named. */
+  /** True if this is the hub's only project, so that commands do not need to specify it. */
   readonly isOnlyProject?: boolean
 }
 
@@ -51,17 +52,21 @@ export function readServiceFile(folder: string): ServiceFile {
   try {
     file = { ...JSON.parse(text) }
   } catch {
-    throw unusable(folder, SERVICE_FILE, 'is no JSON')
+    throw unusable(folder, SERVICE_FILE, 'is not valid JSON')
   }
-  if (file.format !== 1) throw unusable(folder, SERVICE_FILE, 'has a format that this version does not know')
+  if (file.format !== 1)
+    throw unusable(folder, SERVICE_FILE, 'has a format that this version of Plenum does not support')
   const texts = [file.mount, file.path, file.stamp, file.namespace ?? '', file.authority ?? '', file.clusterId ?? '']
   const lists = [texts, file.addresses, file.secrets, file.binary, file.withheld, file.sources]
   if (!lists.every((list) => Array.isArray(list) && list.every((one) => typeof one === 'string')))
-    throw unusable(folder, SERVICE_FILE, 'is damaged')
+    throw unusable(folder, SERVICE_FILE, 'is corrupted')
   return file as ServiceFile
 }
 
-/** How to reach the Vault that the file `name` describes. The `VAULT_*` variables count before the folder, except for VAULT_TOKEN. */
+/**
+ * Returns the client options for the Vault described in the file `name`. The `VAULT_*` variables override the folder's
+ * settings, except for VAULT_TOKEN, which is ignored.
+ */
 export async function folderConnection(
   folder: string,
   name: string,
@@ -86,11 +91,11 @@ export async function folderConnection(
   }
 }
 
-/** A client with the folder's role. */
+/** Creates a client that logs in with the folder's AppRole credentials. */
 export async function serviceClient(folder: string, env: NodeJS.ProcessEnv): Promise<VaultClient> {
   const file = readServiceFile(folder)
   const connection = await folderConnection(folder, SERVICE_FILE, file, env)
-  // Each login reads the files again, so a replaced secret-id needs no restart.
+  // The files are read again at each login, so replacing the secret ID does not require a restart.
   const tokens = appRoleToken({
     mount: 'approle',
     now: Date.now,
@@ -106,28 +111,34 @@ export async function serviceClient(folder: string, env: NodeJS.ProcessEnv): Pro
 }
 
 /**
- * Refuses a VAULT_ADDR whose server has another cluster ID than the folder's Vault. An older folder whose addresses
- * are unreachable has no ID to compare, and logs in: an upgrade must not stop a container that relies on VAULT_ADDR.
+ * Throws if VAULT_ADDR points to a server whose cluster ID differs from the folder's. Older folders store no ID, so the
+ * check is skipped if their addresses are unreachable. Otherwise an upgrade could break a container that relies on
+ * VAULT_ADDR.
  */
 async function refuseOtherVault(folder: string, connection: Omit<VaultClientOptions, 'tokens'>): Promise<void> {
   const { addresses, clusterId } = readServiceFile(folder)
   if (connection.addressFrom !== 'VAULT_ADDR' || addresses.includes(connection.address)) return
   const known = clusterId === undefined ? await clusterIdsAt(addresses, connection) : [clusterId]
   if (known.length === 0 || known.includes((await readClusterId(connection)) ?? '')) return
-  const message = `VAULT_ADDR leads to another Vault than the one that issued ${folder}, or hides sys/seal-status; unset or correct it`
+  const message = `VAULT_ADDR points to a different Vault than the one that issued the credentials in ${folder}, or sys/seal-status is blocked at that address; unset or correct VAULT_ADDR`
   throw new VaultUsageError('vault-setting', 'VAULT_ADDR', message)
 }
 
-/** The text of one of the folder's files. @throws {VaultUsageError} */
+/** Returns the trimmed contents of a file in the folder. @throws {VaultUsageError} */
 export function readIn(folder: string, name: string): string {
   try {
     return textWithGaps({ bytes: readBytes(join(folder, name)) }).trim()
   } catch (cause) {
-    throw unusable(folder, name, 'is missing, or this user may not read it', cause)
+    throw unusable(folder, name, 'is missing or not readable by the current user', cause)
   }
 }
 
 function unusable(folder: string, name: string, why: string, cause?: unknown): VaultUsageError {
   const path = join(folder, name)
-  return new VaultUsageError('vault-setting', path, `${path} ${why}; \`plenum up\` writes it for each project`, cause)
+  return new VaultUsageError(
+    'vault-setting',
+    path,
+    `${path} ${why}; run \`plenum up\` to generate this file for each project`,
+    cause,
+  )
 }

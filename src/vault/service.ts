@@ -1,7 +1,7 @@
 /**
- * Keeps a service's secrets in memory, and reads them again from time to time.
+ * Caches a service's secrets in memory and refreshes them periodically.
  *
- * Invariant: they are replaced all together or not at all. When a reading fails, the one before it stays.
+ * Invariant: all secrets are replaced atomically. If a refresh fails, the previous values stay in use.
  */
 import { setMaxListeners } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
@@ -16,42 +16,48 @@ import { revokeSelf } from './token.ts'
 export interface ServiceOptions {
   /** The project's credential folder. Default: PLENUM_CREDENTIALS. */
   readonly credentials?: string | undefined
-  /** Default: all that the folder names. */
+  /** The secrets to read. Default: all secrets listed in the credential folder. */
   readonly secrets?: readonly string[] | undefined
-  /** The pause between two readings. 0: read once. Default 30,000. */
+  /** The delay between refreshes in ms. 0 disables refreshing. Default 30,000. */
   readonly refreshMs?: number | undefined
-  /** Gets the names of the secrets that have changed, once `get` returns their new values. If it fails, it gets them again. */
+  /**
+   * Called with the names of changed secrets, after `get` starts returning the new values. If it fails, it is called
+   * again after the next refresh.
+   */
   readonly onChange?: ((secrets: readonly string[]) => void | Promise<void>) | undefined
-  /** Is told when a later reading, `onChange` or the logout fails. Default: a warning of the process. */
+  /** Called when a refresh, `onChange` or the logout fails. Default: emits a process warning. */
   readonly onError?: ((error: Error) => void) | undefined
-  /** Is called when a reading succeeds after one or more have failed. */
+  /** Called when a refresh succeeds after one or more failures. */
   readonly onRecovery?: (() => void) | undefined
-  /** Default: the variables of the process. */
+  /** The environment variables to use. Default: `process.env`. */
   readonly env?: NodeJS.ProcessEnv | undefined
 }
 
 export interface ServiceField {
   readonly secret: string
   readonly field: string
-  /** What is no string in Vault is JSON here. */
+  /** The field's value. Non-string values are serialized as JSON. */
   readonly value: Sensitive<string>
-  /** The value is the base64 of a file's bytes. */
+  /** Whether the value is base64-encoded binary data. */
   readonly isBinary: boolean
 }
 
 export interface ServiceSecrets {
-  /** Answers from memory. Throws 'vault-path' if there is no such field. */
+  /** Returns a field's cached value. Throws 'vault-path' if the field does not exist. */
   get(secret: string, field: string): string
   fields(): readonly ServiceField[]
-  /** Stops reading and revokes the token. The values stay. */
+  /** Stops refreshing and revokes the token. The cached values remain available. */
   close(): Promise<void>
 }
 
 const LOGOUT_MS = 2000
-/** Node's timers fire at once for anything longer. */
+/** The maximum timer delay. Node fires timers with a longer delay immediately. */
 const MAX_PAUSE_MS = 2 ** 31 - 1
 
-/** Logs in and reads every secret, or throws. It keeps no process alive. @throws {VaultError | VaultUsageError} */
+/**
+ * Logs in and reads all secrets, and throws if any cannot be read. Refreshing does not keep the process alive.
+ * @throws {VaultError | VaultUsageError}
+ */
 export async function openSecrets(options: ServiceOptions = {}): Promise<ServiceSecrets> {
   const { env = process.env } = options
   const folder = options.credentials ?? env['PLENUM_CREDENTIALS']
@@ -59,7 +65,7 @@ export async function openSecrets(options: ServiceOptions = {}): Promise<Service
     throw new VaultUsageError(
       'vault-setting',
       'credentials',
-      "name the project's credential folder in credentials or PLENUM_CREDENTIALS",
+      "no credential folder specified: set the credentials option or PLENUM_CREDENTIALS to the project's credential folder",
     )
   const client = await serviceClient(folder, env)
   return followSecrets({ client, describe: () => readServiceFile(folder), ownsToken: true }, options)
@@ -68,15 +74,15 @@ export async function openSecrets(options: ServiceOptions = {}): Promise<Service
 export type FollowOptions = Omit<ServiceOptions, 'credentials' | 'env'>
 
 interface SecretSource {
-  /** Closed with the secrets. */
+  /** The client to read with. It is closed when `ServiceSecrets.close` is called. */
   readonly client: VaultClient
-  /** Called before each reading. */
+  /** Returns which secrets to read. Called before each refresh. */
   readonly describe: () => Pick<ServiceFile, 'mount' | 'path' | 'secrets' | 'binary'>
-  /** Whether to revoke the client's token at the end. */
+  /** Whether to revoke the client's token on close. */
   readonly ownsToken: boolean
 }
 
-/** `openSecrets` with any login. @throws {VaultError | VaultUsageError} */
+/** Like `openSecrets`, but uses an existing client with any kind of login. @throws {VaultError | VaultUsageError} */
 export async function followSecrets(source: SecretSource, options: FollowOptions): Promise<ServiceSecrets> {
   const { client } = source
   const { refreshMs = 30_000, onChange, onRecovery, onError = (error) => process.emitWarning(error) } = options
@@ -90,16 +96,16 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
   })
   let closing: Promise<void> | undefined
   const isOpen = () => closing === undefined
-  const untold = new Set<string>()
+  const unreported = new Set<string>()
   let isFailing = false
   const refresh = async () => {
     await wait(Math.min(refreshMs, MAX_PAUSE_MS), undefined, { ref: false })
     if (!isOpen()) return
     const fresh = await read()
-    for (const name of [...notIn(held, fresh), ...notIn(fresh, held)]) untold.add(name)
+    for (const name of [...notIn(held, fresh), ...notIn(fresh, held)]) unreported.add(name)
     held = fresh
-    if (untold.size > 0 && isOpen()) await onChange?.([...untold])
-    untold.clear()
+    if (unreported.size > 0 && isOpen()) await onChange?.([...unreported])
+    unreported.clear()
     if (isFailing && isOpen()) onRecovery?.()
     isFailing = false
   }
@@ -121,7 +127,7 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
     get(secret, field) {
       const found = held.find((one) => one.secret === secret && one.field === field)
       if (found !== undefined) return found.value.reveal()
-      throw new VaultUsageError('vault-path', secret, `this service has no secret ${secret} with a field ${field}`)
+      throw new VaultUsageError('vault-path', secret, `secret ${secret} with field ${field} not found for this service`)
     },
     close: () => (closing ??= leave()),
   }
@@ -134,13 +140,13 @@ async function readAll(
 ): Promise<ServiceField[]> {
   const { mount, path, secrets, binary } = describe()
   const fields = await mapBounded([...new Set(only ?? secrets)], client.pace, async (secret) => {
-    const place = `${path}/${secret}`
-    const read = await readSecret(client, mount, place, { exactNumbers: true, signal })
+    const secretPath = `${path}/${secret}`
+    const read = await readSecret(client, mount, secretPath, { exactNumbers: true, signal })
     if (read.kind !== 'found') {
-      const call = { method: 'GET', path: inMount(mount, 'data', place), address: client.address } as const
+      const call = { method: 'GET', path: inMount(mount, 'data', secretPath), address: client.address } as const
       throw new VaultError(
         'vault-no-field',
-        `${mount}/${place} is ${read.kind}; \`plenum plan\` shows what Vault lacks`,
+        `${mount}/${secretPath} is ${read.kind}; run \`plenum plan\` to see what is missing from Vault`,
         call,
       )
     }
@@ -154,7 +160,7 @@ async function readAll(
   return fields.flat()
 }
 
-/** The secrets of those `fields` that `others` do not have with the same value. */
+/** Returns the secret name of each item in `fields` that is missing from `others` or has a different value there. */
 function notIn(others: readonly ServiceField[], fields: readonly ServiceField[]): string[] {
   const whole = (one: ServiceField) => JSON.stringify({ ...one, value: one.value.reveal() })
   const known = new Set(others.map(whole))

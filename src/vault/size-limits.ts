@@ -1,7 +1,7 @@
 /**
- * Finds out whether a server would refuse data as too large, without writing them. The limits are settings that a token
- * cannot read, so large data are tried: filler of the same shape goes to an endpoint that changes nothing. That does
- * not reach the storage, whose own limit (`max_entry_size`) shows only in a write.
+ * Checks whether a server would reject data as too large, without writing it. A token cannot read the server's limits,
+ * so large data is tested by sending filler with the same structure to an endpoint that changes nothing. This does not
+ * test the storage limit (`max_entry_size`), which only a real write can hit.
  */
 import { exactJsonText, type Json } from '../base/sensitive/index.ts'
 import type { VaultClient } from './client.ts'
@@ -9,10 +9,17 @@ import { VaultError } from './errors.ts'
 import type { SecretData } from './kv-mount.ts'
 import { limitNamedIn } from './refusals.ts'
 
-/** A list of 10,000 digits, which is the shortest text that exceeds a default limit other than that of depth. */
+/**
+ * Shorter JSON is not tested. The smallest JSON that exceeds a default limit (other than depth) is a list of 10,000
+ * digits.
+ */
 const SMALL = 20_000
 
-/** Names the limit. Sends no request for data of a usual size, and never a name or a value. @throws {VaultError} */
+/**
+ * Returns a description of the limit that the data exceeds, if any. Sends no request for small data, and never sends
+ * the real keys or values.
+ * @throws {VaultError}
+ */
 export async function exceededLimit(
   client: VaultClient,
   data: SecretData,
@@ -28,13 +35,15 @@ export async function exceededLimit(
     if (!(error instanceof VaultError)) throw error
     if (error.code === 'vault-too-large')
       return `${Buffer.byteLength(text)} bytes, ${limitNamedIn(error.errors.join())}`
-    // Limits are checked before the token is.
+    // Vault checks size limits before the token, so a denial means that no limit was exceeded.
     if (error.code === 'vault-denied') return undefined
     throw error
   }
 }
 
-/** Vault counts the bytes of a string as they are sent, with its escapes. */
+/**
+ * Returns filler with the same structure and string sizes. Vault measures strings in bytes as sent, including escapes.
+ */
 function fillerFor(value: Json): Json {
   if (typeof value === 'string') return 'x'.repeat(Buffer.byteLength(JSON.stringify(value)) - 2)
   if (typeof value !== 'object' || value === null) return 0

@@ -1,10 +1,9 @@
 /**
- * `sys/`: health, mounts, auth methods, policies, capabilities.
+ * The `sys/` endpoints: health, mounts, auth methods, policies and capabilities.
  *
- * Paths of mounts are given without the slash at the end or with it; the tables that come back have it, as Vault
- * writes them.
+ * Mount paths are accepted with or without a trailing slash. Returned paths have a trailing slash, as in Vault.
  *
- * Left out: tuning, remounting, disabling. Audit devices and quotas are in `safeguards.ts`.
+ * Not supported: tuning, remounting and disabling. Audit devices and quotas are in `safeguards.ts`.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { ask, askForKeys } from './ask.ts'
@@ -28,7 +27,7 @@ export interface MountInfo {
 }
 
 export interface AuthMountInfo {
-  /** By the tuning of this mount. The server's configuration may turn it off too. */
+  /** Set if this mount's tuning disables user lockout. Lockout can also be disabled in the server's configuration. */
   readonly isLockoutDisabled?: true
   readonly type: string
   readonly accessor: string
@@ -38,9 +37,11 @@ export interface AuthMountInfo {
 export interface EnableOptions {
   readonly type: string
   readonly description?: string | undefined
-  /** `2160h`, or seconds. Longer times that its roles ask for are cut to this. */
+  /**
+   * The maximum TTL, as a duration (`2160h`) or in seconds. Longer TTLs on the mount's roles are capped at this value.
+   */
   readonly maxLeaseTtl?: string | number | undefined
-  /** Whether pages for signing in may see the auth method without a token. Default false. */
+  /** Whether the auth method is listed without authentication, so that sign-in pages can show it. Default false. */
   readonly isListed?: boolean | undefined
 }
 
@@ -50,8 +51,8 @@ export interface EnableEngineOptions extends EnableOptions {
 }
 
 /**
- * Needs no token. For a sealed, standby or uninitialised server this returns an answer, not an error, and does not
- * retry.
+ * Returns the server's health. Does not require a token. A sealed, standby or uninitialised server is reported in the
+ * result, without throwing or retrying.
  */
 export async function health(client: VaultRequester, signal?: AbortSignal): Promise<VaultHealth> {
   const body = await askHealth(client, signal)
@@ -64,8 +65,8 @@ export async function health(client: VaultRequester, signal?: AbortSignal): Prom
 }
 
 /**
- * Whether the server is HashiCorp Vault's community edition, which accepts any namespace and serves the root namespace.
- * Needs no token. False if a gateway hides `sys/health`.
+ * Checks whether the server is HashiCorp Vault's community edition, which accepts any namespace but always uses the
+ * root namespace. Does not require a token. Returns false if a gateway blocks `sys/health`.
  */
 export async function ignoresNamespaces(client: VaultRequester, signal?: AbortSignal): Promise<boolean> {
   try {
@@ -90,7 +91,7 @@ export async function askHealth(client: VaultRequester, signal: AbortSignal | un
   return (await ask(client, 'GET', 'sys/health', { query, signal })).body
 }
 
-/** The server's own clock in Unix ms, exact to a second. */
+/** Returns the server's current time in Unix ms, with one-second precision. */
 export async function serverTime(client: VaultRequester, signal?: AbortSignal): Promise<number> {
   const { body } = await ask(client, 'GET', 'sys/health', {
     query: { standbyok: 'true', perfstandbyok: 'true' },
@@ -100,7 +101,8 @@ export async function serverTime(client: VaultRequester, signal?: AbortSignal): 
 }
 
 /**
- * Errors that mean that the server does not list its nodes: it has none, or this token or namespace may not see them.
+ * Errors that mean an endpoint is unavailable: the server does not have it, or this token or namespace cannot access
+ * it.
  */
 const UNTOLD: ReadonlySet<VaultErrorCode> = new Set([
   'vault-denied',
@@ -109,7 +111,7 @@ const UNTOLD: ReadonlySet<VaultErrorCode> = new Set([
   'vault-bad-request',
 ])
 
-/** Returns the address that each node of a cluster announces. Empty when the server does not list its nodes. */
+/** Returns the advertised address of each cluster node, or an empty list if the server does not list its nodes. */
 export async function nodeAddresses(client: VaultRequester, signal?: AbortSignal): Promise<string[]> {
   try {
     const { status, body } = await ask(client, 'GET', 'sys/ha-status', { signal })
@@ -122,7 +124,7 @@ export async function nodeAddresses(client: VaultRequester, signal?: AbortSignal
   }
 }
 
-/** Secret engines by path, for example `secret/`. */
+/** Returns the secrets engines, keyed by path (such as `secret/`). */
 export async function readMounts(client: VaultRequester, signal?: AbortSignal): Promise<Map<string, MountInfo>> {
   const { body } = await ask(client, 'GET', 'sys/mounts', { signal })
   return decodeTable(body.at('data'), decodeMount)
@@ -133,7 +135,7 @@ export interface Engine {
   readonly type: string
 }
 
-/** Secret engines by the UUID under which their data is stored. */
+/** Returns the secrets engines, keyed by the UUID under which their data is stored. */
 export async function readEngines(client: VaultRequester, signal?: AbortSignal): Promise<Map<string, Engine>> {
   const { body } = await ask(client, 'GET', 'sys/mounts', { signal })
   const mounts = decodeTable(body.at('data'), (mount) => mount)
@@ -143,9 +145,8 @@ export async function readEngines(client: VaultRequester, signal?: AbortSignal):
 }
 
 /**
- * Reads one secrets engine, or one auth method if the path begins with `auth/`. This also works for a token that may
- * not list all mounts: it may see a mount when it may do anything below it. Undefined when the path belongs to another
- * mount.
+ * Reads one secrets engine, or one auth method if the path starts with `auth/`. Does not require permission to list
+ * mounts: any capability under the mount is enough. Returns undefined if the path belongs to a different mount.
  */
 export async function readMount(
   client: VaultRequester,
@@ -155,12 +156,12 @@ export async function readMount(
   const { status, body } = await ask(client, 'GET', `sys/internal/ui/mounts/${encodeFolder(path)}`, { signal })
   if (status === 404) return undefined
   const mount = body.at('data')
-  // Vault names an auth method without `auth/`, and Plenum's own server with it.
+  // Vault returns an auth method's path without the `auth/` prefix, while the embedded server includes it.
   const names = [`${path}/`, `${path.replace(/^auth\//, '')}/`]
   return names.includes(mount.at('path').string()) ? decodeMount(mount) : undefined
 }
 
-/** Fails with 'vault-bad-request' when the path is taken. */
+/** Enables a secrets engine. Throws 'vault-bad-request' if the path is already in use. */
 export async function enableSecretsEngine(
   client: VaultRequester,
   path: string,
@@ -171,7 +172,7 @@ export async function enableSecretsEngine(
   await ask(client, 'POST', `sys/mounts/${encodeFolder(path)}`, { body, signal, retry: 'checked' })
 }
 
-/** Auth methods by path, for example `approle/`. */
+/** Returns the auth methods, keyed by path (such as `approle/`). */
 export async function readAuthMounts(
   client: VaultRequester,
   signal?: AbortSignal,
@@ -187,7 +188,7 @@ export async function readAuthMounts(
   }))
 }
 
-/** Fails with 'vault-bad-request' when the path is taken. */
+/** Enables an auth method. Throws 'vault-bad-request' if the path is already in use. */
 export async function enableAuth(
   client: VaultRequester,
   path: string,
@@ -203,12 +204,12 @@ export async function enableAuth(
   await ask(client, 'POST', `sys/auth/${encodeFolder(path)}`, { body, signal, retry: 'checked' })
 }
 
-/** Names in order, with Vault's own `default` and `root`. */
+/** Returns the sorted policy names, including the built-in `default` and `root`. */
 export async function listPolicies(client: VaultRequester, signal?: AbortSignal): Promise<string[]> {
   return askForKeys(client, 'sys/policies/acl', signal)
 }
 
-/** The policy's text; undefined when there is none of that name. */
+/** Returns the policy's text, or undefined if the policy does not exist. */
 export async function readPolicy(
   client: VaultRequester,
   name: string,
@@ -218,7 +219,7 @@ export async function readPolicy(
   return reply.status === 404 ? undefined : reply.body.at('data').at('policy').string()
 }
 
-/** Creates or replaces. Vault lower-cases the name. Takes effect for existing tokens at once. */
+/** Creates or replaces a policy. Vault lower-cases the name. The change applies to existing tokens immediately. */
 export async function writePolicy(
   client: VaultRequester,
   name: string,
@@ -228,15 +229,18 @@ export async function writePolicy(
   await ask(client, 'PUT', policyPath(name), { body: { policy: text }, signal })
 }
 
-/** Nothing happens when there is none of that name. */
+/** Deletes a policy. Does nothing if it does not exist. */
 export async function deletePolicy(client: VaultRequester, name: string, signal?: AbortSignal): Promise<void> {
   await ask(client, 'DELETE', policyPath(name), { signal })
 }
 
-/** Paths in one request: OpenBao refuses JSON of more than 1,000 strings. */
+/** The maximum number of paths per request. OpenBao rejects JSON that contains more than 1,000 strings. */
 const PATHS_PER_REQUEST = 200
 
-/** What the client's own token may do at each path (API paths, such as `secret/data/a`); `['deny']` for nothing. */
+/**
+ * Returns the capabilities of the client's token for each API path (such as `secret/data/a`). A path with no access
+ * maps to `['deny']`.
+ */
 export async function capabilitiesSelf(
   client: VaultRequester,
   paths: readonly string[],
@@ -273,7 +277,10 @@ function decodeTable<T>(data: Field, decode: (mount: Field) => T): Map<string, T
   return new Map(Object.keys(data.record()).map((path) => [path, decode(data.at(path))]))
 }
 
-/** The accessors of all engines and auth methods. Another Vault has others, unless it is a restored copy. */
+/**
+ * Returns the accessors of all secrets engines and auth methods. They differ between Vaults, unless one is a restored
+ * copy of the other.
+ */
 export async function readMountAccessors(client: VaultRequester, signal?: AbortSignal): Promise<Set<string>> {
   const accessors = new Set<string>()
   for (const path of ['sys/mounts', 'sys/auth']) {

@@ -1,30 +1,33 @@
 /**
- * Slows down all clients of one server together when it answers 429. A refusal pauses every request, so that those
- * which are still to be sent do not run into the same quota. Until the first refusal nothing waits.
+ * Throttles all clients of a server when it responds with 429. A single 429 pauses all pending requests, so that they
+ * do not hit the same rate limit. Requests are not delayed before the first 429.
  */
 
-/** The default interval of a quota. Vault sends `Retry-After` only with `enable_rate_limit_response_headers`. */
+/**
+ * The default interval of a rate limit quota. Vault sends `Retry-After` only if `enable_rate_limit_response_headers` is
+ * set.
+ */
 const DEFAULT_PAUSE_MS = 1000
-/** `Retry-After` counts whole seconds, and may be 0. */
+/** The minimum pause, needed because `Retry-After` is in whole seconds and can be 0. */
 const MIN_PAUSE_MS = 250
-/** Requests fail, and later ones do not wait again, once the server has refused all of them for this long. */
+/** If the server returns only 429s for this long, pending requests fail and later requests fail without waiting. */
 const PATIENCE_MS = 60_000
 
 export class Throttle {
   #pausedUntil = 0
   #refusingSince: number | undefined
 
-  /** Milliseconds until the next request may be sent. */
+  /** Returns the time in ms until the next request can be sent. */
   remaining(now: number): number {
     return Math.max(0, this.#pausedUntil - now)
   }
 
-  /** Call this with each answer but a 429. */
+  /** Call this for every response other than a 429. */
   accepted(): void {
     this.#refusingSince = undefined
   }
 
-  /** Call this with each 429. Returns the milliseconds to wait before another attempt, or undefined to give up. */
+  /** Call this for every 429. Returns the delay in ms before the next attempt, or undefined to give up. */
   refused(retryAfterMs: number | undefined, now: number): number | undefined {
     this.#refusingSince ??= now
     const pause = Math.max(MIN_PAUSE_MS, retryAfterMs ?? DEFAULT_PAUSE_MS)

@@ -1,8 +1,8 @@
 /**
- * Token providers: where a client gets its token from.
+ * Token providers, which supply a client with its Vault token.
  *
- * Invariant: however many requests are under way, a provider logs in once at a time, and a 403 leads to at most one new
- * login per token: a denial by policy must not turn into a login per request.
+ * Invariant: a provider runs only one login at a time, regardless of the number of concurrent requests, and a 403
+ * triggers at most one new login per token. This prevents a policy denial from causing a login for every request.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { readBytes, textWithGaps } from '../base/text/index.ts'
@@ -18,31 +18,34 @@ import {
 } from './login.ts'
 
 export interface TokenProvider {
-  /** Returns the current token; logs in when needed. With an empty token the client sends none. */
+  /** Returns the current token, logging in if needed. If the token is empty, the client sends no token. */
   token(login: LoginTransport): Promise<Sensitive<string>>
   /**
-   * Called after a 403, with the token `used` (the same object that `token()` returned). Returns whether another token
-   * may do better. If so, the client gets it with `token()` and sends the request once more.
+   * Called after a 403. `used` is the object that `token()` returned. Returns true if a different token may succeed, in
+   * which case the client calls `token()` again and retries the request once.
    */
   invalidate(used: Sensitive<string>): boolean
-  /** Advice for a 403 that is specific to this login. */
+  /** A hint for 403 errors that is specific to this login. */
   readonly deniedHint?: string | undefined
 }
 
 export const NO_TOKEN: Sensitive<string> = sensitive('')
 
-/** Sends no token: for `sys/health`, `sys/init`, `sys/unseal` and their like. */
+/** A provider that sends no token, for unauthenticated endpoints such as `sys/health`, `sys/init` and `sys/unseal`. */
 export const noToken: TokenProvider = { token: async () => NO_TOKEN, invalidate: () => false }
 
-/** One token, as it is. Throws VaultUsageError when it cannot be one (a line break inside, say). */
+/**
+ * Returns a provider for a fixed token. Throws VaultUsageError if the token is malformed, for example if it contains a
+ * line break.
+ */
 export function staticToken(token: Sensitive<string>): TokenProvider {
   checkToken(token.reveal(), 'token')
   return { token: async () => token, invalidate: () => false }
 }
 
 /**
- * A token in a file that something else renews (Vault Agent's sink, `~/.vault-token`). The file is read when the token
- * is first needed, and again after a 403. If it has not changed by then, there is no better token.
+ * Returns a provider for a token file that another program updates, such as a Vault Agent sink or `~/.vault-token`. The
+ * file is read on first use and again after a 403. If the token has not changed, the request is not retried.
  */
 export function fileToken(path: string): TokenProvider {
   let held: Sensitive<string> | undefined
@@ -61,14 +64,17 @@ export function fileToken(path: string): TokenProvider {
 export interface AppRoleTokenOptions extends AppRoleCredentials {
   /** Unix ms. */
   readonly now: () => number
-  /** Where to record a refused secret ID, so that a restarted process does not send it again. Default: in memory only. */
+  /**
+   * The folder in which to record a rejected secret ID, so that a restarted process does not retry it. Default: in
+   * memory only.
+   */
   readonly refusalFolder?: string | undefined
 }
 
 /**
- * Logs in with AppRole when the first request needs it, again before the token expires or its uses are spent, and
- * after a 403. Concurrent callers share one login. Credentials that Vault refused are not sent again for 16 minutes, so
- * that they cannot lock the role.
+ * Returns a provider that logs in with AppRole on the first request. It logs in again before the token expires or runs
+ * out of uses, and after a 403. Concurrent callers share one login. Rejected credentials are not retried for 16
+ * minutes, to avoid locking out the role.
  */
 export function appRoleToken(options: AppRoleTokenOptions): TokenProvider {
   const guard = new LoginGuard(options.now, options.refusalFolder)
@@ -76,25 +82,25 @@ export function appRoleToken(options: AppRoleTokenOptions): TokenProvider {
 }
 
 export interface PlatformTokenOptions extends Omit<PlatformCredentials, 'jwt'> {
-  /** The platform keeps a fresh token there, which is read for each login. */
+  /** The file in which the platform provides a current token. It is read at each login. */
   readonly tokenFile: string
   /** Unix ms. */
   readonly now: () => number
 }
 
-/** Like `appRoleToken`, with the token that the platform gives to this process. */
+/** Like `appRoleToken`, but logs in with the token that the platform provides to this process. */
 export function platformToken({ mount, role, tokenFile, now }: PlatformTokenOptions): TokenProvider {
   return new LoginTokens(now, (transport) => loginPlatform(transport, { mount, role, jwt: readToken(tokenFile) }))
 }
 
-/** The same with a token that is held in memory. */
+/** Like `platformToken`, but takes the platform's token directly instead of reading it from a file. */
 export function issuedPlatformToken(credentials: PlatformCredentials, now: () => number): TokenProvider {
   return new LoginTokens(now, (transport) => loginPlatform(transport, credentials))
 }
 
 /**
- * Withholds `tokens` until `check` has passed. It runs again before a denied token is replaced, because the denial may
- * come from another server that has taken over the address.
+ * Wraps a provider so that it returns no token until `check` has passed. The check runs again before a denied token is
+ * replaced, because a different server may now be at the address.
  */
 export function afterCheck(check: () => Promise<void>, tokens: TokenProvider): TokenProvider {
   let passed: Promise<void> | undefined
@@ -115,10 +121,13 @@ export function afterCheck(check: () => Promise<void>, tokens: TokenProvider): T
   }
 }
 
-/** How long before its end a token is replaced: a fifth of its life, at most this. */
+/** A token is replaced when a fifth of its TTL remains, but no earlier than this long before it expires. */
 const MAX_MARGIN_MS = 60_000
 
-/** When a new token, got after a 403, is denied within this time too, the policy is the reason: do not log in again. */
+/**
+ * If a token obtained after a 403 is also denied within this time, the cause is assumed to be a policy, and no new
+ * login is attempted.
+ */
 const RELOGIN_PAUSE_MS = 30_000
 
 interface HeldToken {
@@ -131,14 +140,14 @@ interface HeldToken {
 
 class LoginTokens implements TokenProvider {
   readonly #now: () => number
-  readonly #enter: (transport: LoginTransport) => Promise<LoginResult>
+  readonly #authenticate: (transport: LoginTransport) => Promise<LoginResult>
   #held: HeldToken | undefined
   #login: Promise<void> | undefined
   #denied = false
 
-  constructor(now: () => number, enter: (transport: LoginTransport) => Promise<LoginResult>) {
+  constructor(now: () => number, authenticate: (transport: LoginTransport) => Promise<LoginResult>) {
     this.#now = now
-    this.#enter = enter
+    this.#authenticate = authenticate
   }
 
   async token(transport: LoginTransport): Promise<Sensitive<string>> {
@@ -151,7 +160,7 @@ class LoginTokens implements TokenProvider {
       this.#login ??= this.#logIn(transport).finally(() => {
         this.#login = undefined
       })
-      // One login may serve fewer callers than wait for it when its uses are limited, hence the loop.
+      // A token with limited uses may not cover all waiting callers, so the loop may need to log in again.
       await this.#login
     }
   }
@@ -167,7 +176,7 @@ class LoginTokens implements TokenProvider {
 
   async #logIn(transport: LoginTransport): Promise<void> {
     const issuedAt = this.#now()
-    const { token, leaseSeconds, uses } = await this.#enter(transport)
+    const { token, leaseSeconds, uses } = await this.#authenticate(transport)
     const life = leaseSeconds === 0 ? Number.POSITIVE_INFINITY : leaseSeconds * 1000
     const refreshAt = issuedAt + life - Math.min(MAX_MARGIN_MS, life / 5)
     const usesLeft = uses === 0 ? Number.POSITIVE_INFINITY : uses
@@ -181,7 +190,7 @@ function readToken(path: string): Sensitive<string> {
   try {
     text = textWithGaps({ bytes: readBytes(path) }).trim()
   } catch (error) {
-    const message = `the token file ${path} cannot be read; check its path and permissions`
+    const message = `cannot read the token file ${path}; check its path and permissions`
     throw new VaultUsageError('vault-setting', path, message, error)
   }
   checkToken(text, path)
@@ -190,6 +199,6 @@ function readToken(path: string): Sensitive<string> {
 
 function checkToken(text: string, subject: string): void {
   if (isToken(text)) return
-  const why = text === '' ? 'is empty' : 'holds spaces, line breaks or characters outside ASCII'
+  const why = text === '' ? 'is empty' : 'contains spaces, line breaks or non-ASCII characters'
   throw new VaultUsageError('vault-setting', subject, `the token (${subject}) ${why}`)
 }

@@ -1,4 +1,4 @@
-/** The client's own token. */
+/** Operations on the client's own token. */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { JsonRecord } from './decode.ts'
@@ -8,13 +8,13 @@ import type { VaultRequester } from './requester.ts'
 export interface TokenInfo {
   readonly accessor: string
   readonly displayName: string
-  /** The request that created it, such as `auth/userpass/login/ada`. */
+  /** The API path that created the token, such as `auth/userpass/login/ada`. */
   readonly path: string
-  /** With those of its entity and groups. */
+  /** The token's policies, including those inherited from its entity and groups. */
   readonly policies: readonly string[]
   /** `service` or `batch`. */
   readonly type: string
-  /** Seconds left; 0: for ever. */
+  /** The remaining TTL in seconds. 0 means that the token never expires. */
   readonly ttlSeconds: number
   /** Unix ms; undefined when it does not expire. */
   readonly expiresAt: number | undefined
@@ -22,7 +22,9 @@ export interface TokenInfo {
   readonly metadata: Readonly<Record<string, string>>
 }
 
-/** Throws 'vault-denied' when the token is not valid. Costs one use of a token with limited uses. */
+/**
+ * Looks up the client's token. Throws 'vault-denied' if it is invalid. Consumes one use if the token has limited uses.
+ */
 export async function lookupSelf(client: VaultRequester, signal?: AbortSignal): Promise<TokenInfo> {
   const { body } = await ask(client, 'GET', 'auth/token/lookup-self', { signal })
   const data = body.at('data')
@@ -39,17 +41,20 @@ export async function lookupSelf(client: VaultRequester, signal?: AbortSignal): 
   }
 }
 
-/** Extends the client's token by its usual time, up to its maximum. */
+/** Renews the client's token for its default TTL, up to its maximum TTL. */
 export async function renewSelf(client: VaultRequester): Promise<LoginResult> {
   return loginResultOf((await ask(client, 'POST', 'auth/token/renew-self', { body: {} })).body)
 }
 
-/** Revokes the client's token and its children at once. A job that has logged in should do this at its end. */
+/** Immediately revokes the client's token and its children. A job that logs in should call this when it finishes. */
 export async function revokeSelf(client: VaultRequester, signal?: AbortSignal): Promise<void> {
   await ask(client, 'POST', 'auth/token/revoke-self', { signal })
 }
 
-/** Makes a token with the rights of the client's own, which ends with it. `settings` are those of `auth/token/create`. */
+/**
+ * Creates a child token that has the permissions of the client's token and is revoked with it. `settings` are the
+ * parameters of `auth/token/create`.
+ */
 export async function createChildToken(
   client: VaultRequester,
   settings: JsonRecord,

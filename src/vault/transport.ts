@@ -1,46 +1,48 @@
 /**
- * Sends one HTTP request over pooled connections, and returns status and text. Only this file uses undici. It loads
- * undici's Agent alone, with the first request: the whole package takes 0.1 s longer, for fetch and WebSockets.
+ * Sends HTTP requests over pooled connections and returns the status and body. This is the only file that uses undici.
+ * It loads only undici's Agent, on the first request, because loading the whole package (with fetch and WebSockets)
+ * takes 0.1 s longer.
  *
- * Invariant: never more than `maxResponseBytes` of an answer in memory (counted while it arrives), and every failure
- * says whether the request may have left this machine.
+ * Invariants: at most `maxResponseBytes` of a response is held in memory (checked as it streams in), and every failure
+ * reports whether the request may have been sent.
  *
- * It knows nothing of Vault, tokens or retries. It does not use proxies of the environment and does not decompress.
+ * The transport does not deal with Vault, tokens or retries. It ignores proxy environment variables and does not
+ * decompress responses.
  */
 import type { Agent, Dispatcher } from 'undici'
 
-/** Takes the place of `maxResponseBytes` for a snapshot. */
+/** The size limit for a snapshot, used instead of `maxResponseBytes`. */
 const MAX_ARCHIVE_SIZE = 1024 ** 3
 
 export interface TransportOptions {
   readonly connections: number
-  /** Longest wait for a connection including its TLS handshake, in ms. */
+  /** The timeout for opening a connection, including the TLS handshake, in ms. */
   readonly connectTimeoutMs: number
   readonly maxResponseBytes: number
-  /** PEM. Replaces the built-in roots, as VAULT_CACERT does. */
+  /** CA certificates in PEM format. Like VAULT_CACERT, they replace the built-in root CAs. */
   readonly caCert: string | undefined
   readonly clientCert: string | undefined
   readonly clientKey: string | undefined
   readonly tlsServerName: string | undefined
   readonly skipVerify: boolean
   readonly socketPath?: string | undefined
-  /** A clock in ms. It may start anywhere: only differences count. */
+  /** Returns the time in ms. Only differences are used, so the origin does not matter. */
   readonly now: () => number
 }
 
 export interface Exchange {
   readonly origin: string
   readonly method: string
-  /** With the query. */
+  /** The request path, including the query. */
   readonly path: string
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | undefined
-  /** As in `VaultRequestOptions`. */
+  /** See `archive` in `VaultRequestOptions`. */
   readonly archive?: Uint8Array | 'wanted' | undefined
   readonly signal: AbortSignal
 }
 
-/** Sends requests: over connections (`Transport`), or to a server in this process (`LocalCarrier`). */
+/** Sends requests, either over the network (`Transport`) or to an in-process server (`LocalCarrier`). */
 export interface Carrier {
   exchange(exchange: Exchange): Promise<Answered>
   close(): Promise<void>
@@ -50,19 +52,19 @@ export interface Answered {
   readonly status: number
   readonly retryAfter: string | undefined
   readonly location: string | undefined
-  /** `X-Vault-Index`. */
+  /** The `X-Vault-Index` header. */
   readonly index: string | undefined
   readonly text: string
-  /** In place of the text, when an archive was wanted and the status is 200. */
+  /** The binary body. Set instead of `text` if an archive was requested and the status is 200. */
   readonly archive?: Buffer
-  /** Time from sending on an open connection to the whole answer. */
+  /** The time in ms from sending the request on an open connection to receiving the full response. */
   readonly ms: number
 }
 
 export class ExchangeError extends Error {
   override readonly name = 'ExchangeError'
   readonly kind: 'failed' | 'aborted' | 'too-large'
-  /** False when nothing of the request was sent. */
+  /** False if no part of the request was sent. */
   readonly sent: boolean
 
   constructor(kind: 'failed' | 'aborted' | 'too-large', sent: boolean, cause: unknown) {
@@ -94,7 +96,7 @@ export class Transport implements Carrier {
     })
   }
 
-  /** Waits for exchanges under way, then closes the connections. */
+  /** Waits for in-flight requests, then closes the connections. */
   async close(): Promise<void> {
     const agent = await this.#agent
     if (agent !== undefined && !agent.closed) await agent.close()
@@ -106,7 +108,8 @@ async function openAgent(options: TransportOptions): Promise<Agent> {
   const { caCert, clientCert, clientKey, tlsServerName, socketPath } = options
   return new Agent({
     connections: options.connections,
-    // The call has its own deadline. The default time limits of undici are shorter, and would cut off a long answer.
+    // Disable undici's timeouts, because each call has its own deadline and the shorter defaults would cut off a slow
+    // response.
     headersTimeout: 0,
     bodyTimeout: 0,
     connect: {
@@ -122,7 +125,7 @@ async function openAgent(options: TransportOptions): Promise<Agent> {
   })
 }
 
-/** Collects one answer. Settles once; whatever undici reports after that is ignored. */
+/** Collects one response. The promise is settled once, and later undici events are ignored. */
 class ExchangeHandler implements Dispatcher.DispatchHandler {
   settled = false
   readonly #signal: AbortSignal
@@ -155,10 +158,10 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
     else signal.addEventListener('abort', this.#onAbort, { once: true })
   }
 
-  /** undici calls this with a connected socket in hand, right before it writes the head of the request. */
+  /** Called by undici once the socket is connected, just before it writes the request headers. */
   onRequestStart(controller: Dispatcher.DispatchController): void {
     if (this.settled) {
-      controller.abort(new Error('the call has ended'))
+      controller.abort(new Error('the call was aborted'))
       return
     }
     this.#controller = controller
@@ -200,7 +203,7 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
     const sent = this.#controller !== undefined
     this.#reject(new ExchangeError(kind, sent, cause))
     this.#chunks = []
-    if (kind !== 'failed') this.#controller?.abort(new Error('the call has ended'))
+    if (kind !== 'failed') this.#controller?.abort(new Error('the call was aborted'))
   }
 
   #settle(): boolean {

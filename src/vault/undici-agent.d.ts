@@ -1,4 +1,7 @@
-/** undici has no types for its single files. Its version is pinned, so this path does not change unnoticed. */
+/**
+ * undici has no type declarations for its internal files. Its version is pinned, so this path cannot change
+ * unexpectedly.
+ */
 declare module 'undici/lib/dispatcher/agent.js' {
   import { Agent } from 'undici'
 

@@ -1,4 +1,4 @@
-/** The users of a userpass method at `auth/<mount>`, and the tokens of their logins. */
+/** Manages the users of a userpass auth method at `auth/<mount>`, and their login tokens. */
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { ask, askForKeys } from './ask.ts'
 import { VaultError } from './errors.ts'
@@ -7,7 +7,7 @@ import type { VaultRequester } from './requester.ts'
 
 export interface UserPlace {
   readonly mount: string
-  /** In lower case, as Vault keeps it. */
+  /** The user name in lower case, as Vault stores it. */
   readonly name: string
 }
 
@@ -15,7 +15,7 @@ export async function listUsers(client: VaultRequester, mount: string, signal?: 
   return askForKeys(client, `auth/${encodeFolder(mount)}/users`, signal)
 }
 
-/** Undefined when there is no such user, or no such mount. */
+/** Returns a user's policies, or undefined if the user or the mount does not exist. */
 export async function readUserPolicies(
   client: VaultRequester,
   user: UserPlace,
@@ -30,7 +30,7 @@ export async function readUserPolicies(
   }
 }
 
-/** Settings that are not given stay as they are. A new user needs a `password`. */
+/** Creates or updates a user. Omitted settings are left unchanged. A new user requires a `password`. */
 export async function writeUser(
   client: VaultRequester,
   user: UserPlace,
@@ -40,7 +40,7 @@ export async function writeUser(
   await ask(client, 'POST', pathOf(user), { body: settings, signal })
 }
 
-/** Needs only the permission to change this one password. */
+/** Changes a user's password. Requires only the permission to change that user's password. */
 export async function setOwnPassword(
   client: VaultRequester,
   user: UserPlace,
@@ -49,14 +49,14 @@ export async function setOwnPassword(
   await ask(client, 'POST', `${pathOf(user)}/password`, { body: password.map((text) => ({ password: text })) })
 }
 
-/** The user's tokens stay valid. */
+/** Deletes a user. The user's existing tokens remain valid. */
 export async function deleteUser(client: VaultRequester, user: UserPlace, signal?: AbortSignal): Promise<void> {
   await ask(client, 'DELETE', pathOf(user), { signal })
 }
 
 /**
- * Revokes the tokens of all of a user's logins; needs `sudo`. Vault takes the name in any case, and files each token under
- * the spelling that was typed. So the spellings are listed first.
+ * Revokes all of a user's login tokens. Requires `sudo`. Vault accepts user names case-insensitively, but stores each
+ * token's lease under the name as it was typed, so all case variants are listed first.
  */
 export async function revokeLogins(
   client: VaultRequester,
@@ -73,7 +73,7 @@ export async function revokeLogins(
   }
 }
 
-/** The users who have a token that has not expired; needs `sudo`. */
+/** Returns the users who have an unexpired token. Requires `sudo`. */
 export async function listSignedIn(client: VaultRequester, mount: string): Promise<string[]> {
   const folders = await askForKeys(client, `sys/leases/lookup/auth/${encodeFolder(mount)}/login`)
   return folders.map((folder) => folder.slice(0, -1).toLowerCase())

@@ -1,4 +1,4 @@
-/** Closes a client when the work that needs it has ended, also if that fails. */
+/** Runs a function with a client and closes the client afterwards, even if the function throws. */
 import type { VaultClient } from './client.ts'
 
 export async function withClient<T>(client: VaultClient, work: (client: VaultClient) => Promise<T>): Promise<T> {

@@ -1,4 +1,4 @@
-/** Response wrapping: Vault keeps data behind a token that can be used once. */
+/** Response wrapping: Vault stores data and returns a single-use token for retrieving it. */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { Field } from './decode.ts'
@@ -10,7 +10,10 @@ export interface Wrapped {
   readonly expiresAt: number
 }
 
-/** Vault's `default` policy allows this. The wrapping token outlives the token that made it. */
+/**
+ * Wraps data in a single-use token, which Vault's `default` policy allows. The wrapping token stays valid after the
+ * token that created it expires.
+ */
 export async function wrapData(
   client: VaultRequester,
   data: Sensitive<Json>,
@@ -23,7 +26,7 @@ export async function wrapData(
   return { token: sensitive(info.at('token').string()), expiresAt }
 }
 
-/** Checks a wrapping token without using it up. One that is used or expired is a VaultError 'vault-bad-request'. */
+/** Checks a wrapping token without consuming it. Throws 'vault-bad-request' if it has expired or was already used. */
 export async function lookupWrapped(
   client: VaultRequester,
   token: Sensitive<string>,
@@ -32,7 +35,7 @@ export async function lookupWrapped(
   await ask(client, 'POST', 'sys/wrapping/lookup', { body: token.map((text) => ({ token: text })), signal })
 }
 
-/** The client's token is the wrapping token. */
+/** Returns the wrapped data. The client must use the wrapping token as its token. */
 export async function unwrapData(client: VaultRequester): Promise<Field> {
   return (await ask(client, 'POST', 'sys/wrapping/unwrap')).body.at('data')
 }

@@ -1,4 +1,4 @@
-/** The recent changes of a hub, from the versions of its entries. Pure. */
+/** Builds the list of a hub's recent changes from the version history of its entries. Pure. */
 import { describeFields, describeVia } from '../../src/hub/change-authors.ts'
 import { MINUTE } from '../words.ts'
 import type { Entry, History, Written } from './entry.ts'
@@ -9,17 +9,20 @@ export interface Change {
   readonly action: 'created' | 'changed' | 'deleted'
   readonly at: number
   readonly by: string
-  /** The command. Empty, like `by` and `fields`, if it was not recorded. */
+  /** The command that made the change. `via`, `by` and `fields` are empty if they were not recorded. */
   readonly via: string
   readonly fields: string
 }
 
-/** Newest first. */
+/** A group of related changes, newest first. */
 export type Batch = readonly [Change, ...Change[]]
 
-/** The longest pause between two writes of one command. */
+/** The maximum time between two writes that count as part of the same command. */
 const MAX_GAP = 2 * MINUTE
-/** Fewer changes stay separate, so that each shows its fields. */
+/**
+ * The minimum number of entries in a batch. Smaller groups are listed change by change, so that the changed fields are
+ * visible.
+ */
 const MIN_BATCH = 4
 
 interface Versioned {
@@ -28,7 +31,10 @@ interface Versioned {
   readonly history?: History | undefined
 }
 
-/** Newest first. What one person did with one command in one environment, such as an apply, is one batch. */
+/**
+ * Returns the changes in batches, newest first. A batch is what one user changed with one command (such as an apply) in
+ * one environment.
+ */
 export function recentChanges(items: readonly Versioned[]): Batch[] {
   const runs: [Change, ...Change[]][] = []
   const open = new Map<string, Change[]>()
@@ -47,7 +53,7 @@ export function recentChanges(items: readonly Versioned[]): Batch[] {
     .sort((a, b) => b[0].at - a[0].at)
 }
 
-/** Each once, because a promotion writes several versions of an entry. */
+/** Returns the entries in a batch, without duplicates. A promotion writes several versions of the same entry. */
 export function entriesOf(batch: Batch): Entry[] {
   return [...new Set(batch.map(({ entry }) => entry))]
 }

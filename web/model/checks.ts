@@ -1,4 +1,7 @@
-/** The checks of `plenum add` and `plenum set`, for what is entered in the web UI. No message has a value. Pure. */
+/**
+ * Validates input in the web UI with the same checks as `plenum add` and `plenum set`. Messages never contain a value.
+ * Pure.
+ */
 import { type JsonObject, numbersSurvive } from '../../src/airflow/index.ts'
 import { nearIds } from '../../src/airflow/near-ids.ts'
 import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
@@ -12,19 +15,19 @@ import { sentence } from '../words.ts'
 import { type Catalogs, declaredEntries, type Entry, isDecided } from './entry.ts'
 
 export interface Findings {
-  /** Any of these prevents the write. */
+  /** Problems that block the write. */
   readonly errors: readonly string[]
   readonly warnings: readonly string[]
 }
 
 interface Stored {
-  /** Whether there is a value that this replaces. */
+  /** Whether the write replaces an existing value. */
   readonly exists: boolean
-  /** The `conn_type` that stays, if it is known. It decides how some keys are read. */
+  /** The stored `conn_type`, if known. It determines how some keys are interpreted. */
   readonly type?: string | undefined
 }
 
-/** Judges only the fields in `data`, which may be a patch. */
+/** Returns the errors and warnings for the fields in `data`. Other fields are not checked, so `data` may be a patch. */
 export function valueFindings({ kind, id, declared }: Entry, data: JsonObject, { exists, type }: Stored): Findings {
   const written = new Map([...flattenData(kind, sensitive(data))].filter(([, value]) => value.reveal() !== null))
   const kept = kind === 'connection' ? [['conn_type', sensitive<Json>(type ?? 'generic')] as const] : []
@@ -41,7 +44,7 @@ export function valueFindings({ kind, id, declared }: Entry, data: JsonObject, {
       ...(replacesKey ? FERNET_KEY_WARNINGS.map(sentence) : []),
       ...[...written].flatMap(([name, value]) => {
         const text = value.reveal()
-        // A file ends with a line break.
+        // Do not warn about the final line break of a multi-line value, which is normal for the contents of a file.
         const isPadded = typeof text === 'string' && text !== text.trim() && !/^\S.*\n.*\S\r?\n$/s.test(text)
         return isPadded ? `${name} starts or ends with a space or a line break.` : []
       }),
@@ -49,18 +52,21 @@ export function valueFindings({ kind, id, declared }: Entry, data: JsonObject, {
   }
 }
 
-/** For a change of these fields. `plenum restore` tests the login afterwards, which a browser cannot. */
+/**
+ * Returns a warning if the changed fields affect a rotated login. `plenum restore` tests the login afterwards, but a
+ * browser cannot.
+ */
 export function rotationWarnings(env: string, entry: Entry, changed: readonly string[]): string[] {
   const rule = entry.declared?.rotate
   if (rule === undefined || rule.by === 'generate' || !changed.some((name) => affectsLogin(rule, name))) return []
   const check = `plenum rotate ${entryName(entry.catalog?.entries ?? [], entry)} --check -e ${env}`
   const advice = rule.by === 'hand' ? 'Test it after saving.' : `After saving, run \`${check}\`.`
   return [
-    `This entry is rotated, and saving changes it only in Vault. The login will fail if the provider has another ${rule.field}, as it does after a rotation. ${advice}`,
+    `This entry has a rotation rule, and saving changes it only in Vault. The login will fail if the provider expects a different ${rule.field}, as it does after a rotation. ${advice}`,
   ]
 }
 
-/** What `plenum add` refuses in the data of a whole entry. */
+/** Returns an error for each required part that a complete entry lacks. `plenum add` rejects the same data. */
 export function missingParts({ kind }: Entry, data: JsonObject): string[] {
   if (kind === 'secret')
     return Object.entries(data).flatMap(([name, value]) =>
@@ -70,7 +76,10 @@ export function missingParts({ kind }: Entry, data: JsonObject): string[] {
   return hasType ? [] : [`${sentence(NO_TYPE.problem)} ${sentence(NO_TYPE.hint)}`]
 }
 
-/** As `plenum add` stores it: without empty fields, and with `extra` as an object unless that would change a number. */
+/**
+ * Normalizes data the way `plenum add` does: drops empty fields, and parses `extra` into an object unless that would
+ * change a number.
+ */
 export function inStoredForm({ kind }: Entry, data: JsonObject): JsonObject {
   if (kind !== 'connection') return data
   const { extra } = data
@@ -78,15 +87,15 @@ export function inStoredForm({ kind }: Entry, data: JsonObject): JsonObject {
   return assembleData(kind, flattenData(kind, sensitive(parsed ? { ...data, extra: parsed } : data))).reveal()
 }
 
-/** The rules of plenum.yaml that a new id would break, so that `plenum add` refuses it. */
+/** Returns an error for each plenum.yaml rule that a new id would break. `plenum add` rejects the same ids. */
 export function idErrors({ kind, id, declared }: Entry, catalogs: Catalogs): string[] {
   if (declared !== undefined) return []
   return declaredEntries(catalogs).flatMap((other) => {
     if (other.kind !== kind || other.id === id) return []
     if (id.startsWith(`${other.id}/`) || other.id.startsWith(`${id}/`))
-      return `${other.id} exists, and one entry cannot be the folder of another. Use _ instead of /.`
+      return `${other.id} already exists, and one id cannot be a parent folder of another. Use _ instead of /.`
     return kind !== 'secret' && isDecided(other) && other.id.toLowerCase() === id.toLowerCase()
-      ? `This id differs only in case from ${other.id}, and Airflow has one environment variable for both. Choose another id.`
+      ? `This id differs only in case from ${other.id}, so Airflow would use the same environment variable for both. Choose another id.`
       : []
   })
 }

@@ -1,4 +1,7 @@
-/** An entry as the page knows it without its values: where it lies, who decides its fields, what is wrong with it. Pure. */
+/**
+ * The web UI's model of an entry, without its values: where it is stored, where its fields are managed, and its
+ * problems. Pure.
+ */
 import type { ChangeRecord } from '../../src/hub/change-records.ts'
 import { checkConnectionId, checkVariableKey } from '../../src/airflow/ids.ts'
 import type { Catalog, CatalogEntry } from '../../src/hub/catalog-format.ts'
@@ -10,15 +13,18 @@ import { applyCommand } from '../words.ts'
 export type Kind = CatalogEntry['kind']
 export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
 
-/** Those that the person may read. What holds for the whole hub is taken from the first. */
+/** The catalogs that the user can read. Hub-wide settings are taken from the first one. */
 export type Catalogs = readonly [Catalog, ...Catalog[]]
 
 export interface Entry extends Pick<CatalogEntry, 'kind' | 'id' | 'path'> {
   readonly airflow: Catalog['airflow']
-  /** The catalog of its project, if the person may see that. */
+  /** The catalog of the entry's project, if the user can read it. */
   readonly catalog: Catalog | undefined
   readonly declared?: CatalogEntry
-  /** The project that shares it with that of `catalog`, which may only read it. With teams apart, `path` is a copy. */
+  /**
+   * The project that shares this entry, read-only, with the project in `catalog`. With `teams: apart`, `path` points to
+   * a copy.
+   */
   readonly sharedBy?: string | undefined
 }
 
@@ -30,14 +36,14 @@ export interface Written {
 
 export interface Version extends Written {
   readonly number: number
-  /** Who first wrote it, if it was copied here. */
+  /** Who originally wrote this version and when, if it was copied here. */
   readonly origin?: Written | undefined
   readonly state: 'there' | 'deleted' | 'destroyed'
-  /** Who deleted it, and when. */
+  /** Who deleted this version, and when. */
   readonly deletion?: Written | undefined
 }
 
-/** The current version, with all versions from the newest on. */
+/** The current version of an entry, plus all its versions, newest first. */
 export interface History extends Version {
   readonly versions: readonly Version[]
   readonly marks: CustomMetadata
@@ -68,13 +74,13 @@ export function hasOwnFolder({ teams }: Catalog, kind: Kind): boolean {
   return kind === 'secret' || teams === 'apart'
 }
 
-/** Whether a value that is meant for the project of `chosen` would be written to the folder of another. */
+/** Returns whether a value meant for the `chosen` project would be written to another project's folder. */
 export function isElsewhere({ kind, catalog }: Entry, chosen: Catalog): boolean {
   return hasOwnFolder(chosen, kind) && catalog?.vaultName !== chosen.vaultName
 }
 
 export function declaredElsewhere({ id, catalog }: Entry): string {
-  return `The project ${catalog?.project} declares ${id}. Choose that project, or another name.`
+  return `${id} is declared by project ${catalog?.project}. Choose that project or use another name.`
 }
 
 export function folderOf({ vault, vaultName, teams }: Catalog, kind: Kind): string {
@@ -83,7 +89,10 @@ export function folderOf({ vault, vaultName, teams }: Catalog, kind: Kind): stri
     : objectFolder(vault, kind, teams === 'apart' ? vaultName : undefined)
 }
 
-/** `name` is what follows the folder: the id, or the name of a secret without its project. */
+/**
+ * Builds an entry in the catalog's project. `name` is the path under the folder: the id, or a service secret's name
+ * without its project.
+ */
 export function entryIn(catalog: Catalog, kind: Kind, name: string): Entry {
   return {
     kind,
@@ -98,7 +107,7 @@ export function nameOf({ kind, id }: Pick<Entry, 'kind' | 'id'>): string {
   return kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
 }
 
-/** The project of an undeclared entry in a common folder: by its mark, else by how its id begins. */
+/** Finds the project that owns an undeclared entry in a shared folder, first by its marks and then by its id prefix. */
 export function projectOf(catalogs: Catalogs, id: string, history: History | undefined): Catalog | undefined {
   const marked = history?.marks[PROJECT]
   return (
@@ -113,12 +122,15 @@ export function nameProblem(kind: Kind, name: string): string | undefined {
   return `This name cannot be used: ${kind === 'secret' ? '' : `${finding.text}; `}${finding.hint}.`
 }
 
-/** Whether plenum.yaml says which fields it has. */
+/** Returns whether plenum.yaml defines the entry's fields. */
 export function isDecided({ declared }: Entry): boolean {
   return declared?.external === false
 }
 
-/** A reference also decides all that lies below its field, and one for a URI decides the whole connection. */
+/**
+ * Returns the declared source of a field. A reference also covers its field's nested keys, and a `uri` reference covers
+ * the whole connection.
+ */
 export function sourceOf({ declared, kind }: Entry, field: string): Reference | undefined {
   const found = Object.entries(declared?.fields ?? {}).find(([name]) => name === field || field.startsWith(`${name}.`))
   return found?.[1] ?? (kind === 'connection' ? declared?.fields['uri'] : undefined)
@@ -143,20 +155,23 @@ export function isWrittenByPlenum({ marks, number }: History): boolean {
   return writtenVersion(marks) === number
 }
 
-/** False after drift, and after `plenum set` has changed a declared value, which does not update the catalog. */
+/**
+ * Returns whether the stored value should match the catalog. It does not after drift, or after `plenum set` changed a
+ * declared value, because that command does not update the catalog.
+ */
 export function matchesCatalog(history: History): boolean {
   return isWrittenByPlenum(history) && history.marks[PENDING_SET] === undefined
 }
 
 export interface Attention {
-  /** `bad`: Airflow does not get it. */
+  /** `bad` means that Airflow does not receive the entry's value. */
   readonly tone: 'warn' | 'bad'
   /** One word, for a table cell. */
   readonly label: string
   readonly text: string
 }
 
-/** `loss` is the reason why Airflow cannot use it. */
+/** Returns the problem to show for an entry, if any. `loss` is the reason why Airflow cannot use the entry. */
 export function attentionOf(
   env: string,
   entry: Entry,
@@ -169,7 +184,7 @@ export function attentionOf(
     return entry.declared && { tone: 'warn', label, text: `Declared, but ${label} in ${env}. ${fix}` }
   }
   if (loss !== undefined) {
-    const text = `Airflow cannot use it in ${env}: ${loss.replace(/, which [^"]*$/, '')}.`
+    const text = `Airflow cannot use this entry in ${env}: ${loss.replace(/, which [^"]*$/, '')}.`
     return { tone: 'bad', label: 'invalid', text }
   }
   if (!isDecided(entry) || isWrittenByPlenum(history)) return undefined

@@ -1,6 +1,6 @@
 /**
- * The data of an entry field by field, and changes to it. Every object is taken apart, because a PATCH merges objects
- * and replaces only what is none. No message here holds a value. Pure.
+ * Flattens an entry's data into fields, and compares them. Nested objects are always flattened, because a PATCH merges
+ * objects and replaces only other values. Messages never contain a value. Pure.
  */
 import { isJsonObject, type JsonObject, normalizeConnType, parseJsonText } from '../../src/airflow/connection.ts'
 import { providerOf, readStoredConnection, readStoredVariable } from '../../src/airflow/index.ts'
@@ -10,10 +10,10 @@ import { parsePort, PORT_TEXT } from '../../src/hub/port.ts'
 import { exactJsonText, exactNumberText, type Json, parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
 import type { Entry, Kind } from './entry.ts'
 
-/** By dotted name. Among changes, `null` removes the field. */
+/** Field values by dotted name. In a patch, `null` removes the field. */
 export type Fields = ReadonlyMap<string, Json>
 
-/** What was typed into a field. `null` removes it. */
+/** The user's input for a field. `null` removes the field. */
 export type Edit = { readonly text: string; readonly isJson: boolean } | null
 export type Edits = ReadonlyMap<string, Edit>
 
@@ -29,7 +29,7 @@ export function fieldsOf(data: JsonObject, above: readonly string[] = []): Field
   )
 }
 
-/** The form of a project's secret keeps each value as it is, `null` too. */
+/** Builds nested data from flat fields. Uses the `secret` kind because it preserves every value, including `null`. */
 export function dataOf(fields: Iterable<readonly [string, Json]>): JsonObject {
   return assembleData('secret', new Map(Array.from(fields, ([name, value]) => [name, sensitive(value)]))).reveal()
 }
@@ -44,15 +44,15 @@ export function readEdit(kind: Kind, name: string, edit: Edit): { value: Json } 
   if (kind === 'connection' && !name.includes('.')) {
     if (text === '') return { value: null }
     if (name === 'extra' && !isJsonObject(parseJsonText(text)?.value))
-      return { problem: 'Write a JSON object, such as {"sslmode": "require"}.' }
+      return { problem: 'Enter a JSON object, such as {"sslmode": "require"}.' }
     if (name !== 'port') return { value: name === 'conn_type' ? normalizeConnType(text.trim()) : text }
     const value = parsePort(text)
-    return value === undefined ? { problem: `Write ${PORT_TEXT}.` } : { value }
+    return value === undefined ? { problem: `Enter ${PORT_TEXT}.` } : { value }
   }
   if (!isJson || (kind === 'variable' && name === 'value')) return { value: text }
   return parseJsonText(text)
     ? { value: parseExactJson(text) }
-    : { problem: 'Write JSON, such as true or 30, or store it as text.' }
+    : { problem: 'Enter valid JSON, such as true or 30, or store the value as text.' }
 }
 
 export function changesBetween(before: Fields, after: Fields): Changes {
@@ -75,12 +75,15 @@ export function changesOf(names: readonly string[], patch: Fields): Changes {
   ])
 }
 
-/** Whether writing one field overwrites the other: `extra` and `extra.sslmode` do. */
+/** Returns whether writing one field overwrites the other, as with `extra` and `extra.sslmode`. */
 export function overlap(a: string, b: string): boolean {
   return a === b || a.startsWith(`${b}.`) || b.startsWith(`${a}.`)
 }
 
-/** Why Airflow cannot use this data. Undefined if it can, or never reads it. */
+/**
+ * Returns the reason why Airflow cannot use this data. Returns undefined if the data is valid, or if Airflow never
+ * reads it.
+ */
 export function lossOf({ kind, id, airflow }: Entry, data: JsonObject): string | undefined {
   if (kind === 'secret') return undefined
   const plain = sensitive(JSON.parse(exactJsonText(data)) as JsonObject)
@@ -91,7 +94,7 @@ export function lossOf({ kind, id, airflow }: Entry, data: JsonObject): string |
   return reading.kind === 'lost' ? reading.reason : undefined
 }
 
-/** The same where only the names are known: a sound value stands in for each. */
+/** Like `lossOf`, for when only the field names are known. Each field gets a valid placeholder value. */
 export function lossByNames(entry: Entry, names: readonly string[], patch: Fields = new Map()): string | undefined {
   const standIns = names.map((name): [string, Json] => [
     name,

@@ -1,4 +1,4 @@
-/** The rows of an entry's form: the fields that it has, and those that its type offers. Pure. */
+/** Builds the rows of an entry's form: its existing fields, plus the usual fields for its connection type. Pure. */
 import { CONNECTION_FIELDS } from '../../src/airflow/connection.ts'
 import { formOf, isSecretField } from '../../src/airflow/connection-types.ts'
 import { isSensitiveName } from '../../src/airflow/sensitive-names.ts'
@@ -10,7 +10,7 @@ export interface FormRow {
   readonly label: string
   readonly isExtra: boolean
   readonly isSecret: boolean
-  /** Whether the type wants a number or a boolean there. */
+  /** Whether the connection type expects a number or a boolean in this field. */
   readonly isJson: boolean
 }
 
@@ -39,7 +39,7 @@ export function rowsOf(entry: Entry, type: string, names: readonly string[]): Fo
       kind: 'text',
       isUsual: !hasKeys && !form.extra.some((one) => one.isUsual),
     },
-    // A key that is written beside an `extra` in text would replace that whole text.
+    // If `extra` is stored as a string, do not offer its keys: writing one would replace the whole string.
     ...form.extra.map((one) => ({
       ...one,
       name: joinFieldPath(['extra', one.name]),
@@ -64,7 +64,7 @@ export function rowsOf(entry: Entry, type: string, names: readonly string[]): Fo
   })
 }
 
-/** A connection that is stored as a URI can have no other field. */
+/** Returns whether a connection is stored as a URI, in which case it cannot have other fields. */
 export function isUri(names: readonly string[]): boolean {
   return names.includes('uri') || names.includes('conn_uri')
 }

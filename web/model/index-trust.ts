@@ -1,8 +1,9 @@
 /**
  * Validates a stored index. Pure.
  *
- * Invariant: the result has only paths in the folders of the project under whose name the index is stored, because
- * with teams apart a team writes its own. Only what is shared with it may also be in the folder that all teams read.
+ * With `teams: apart` each team writes its own index, so the content is untrusted. The result contains only paths in
+ * the folders of the project that the index is stored under. The exception is entries shared with that project, which
+ * may also be in the folder that all teams read.
  */
 import { fieldsIn, parseRecord } from '../../src/base/json/record.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
@@ -23,7 +24,7 @@ import { objectPath, SHARED } from '../../src/hub/layout.ts'
 import { type Entry, entryIn, folderOf, KINDS, nameProblem } from './entry.ts'
 
 const MAX_PARTS = 100
-/** The last moment that a `Date` can print with a year of four digits. */
+/** The latest timestamp that a `Date` formats with a four-digit year. */
 const MAX_TIME = 253_402_300_799_000
 
 type Fields = Readonly<Record<string, unknown>>
@@ -33,7 +34,10 @@ export type IndexPart = Pick<
   'at' | 'changesSeen' | 'usesAt' | 'unreadFiles' | 'computed' | 'missing' | 'parts' | 'entries' | 'copies' | 'shared'
 >
 
-/** Undefined if the part is damaged. A row that is invalid, or outside the folders of `catalog`, is left out. */
+/**
+ * Parses one part of an index, or returns undefined if it is corrupt. Skips rows that are invalid or outside the
+ * folders of `catalog`.
+ */
 export function trustIndex(json: string, catalog: Catalog, now: number): IndexPart | undefined {
   const { format, at, changesSeen, usesAt, unreadFiles, computed, missing, parts, entries, copies, shared } =
     parseRecord(json) ?? {}
@@ -66,7 +70,10 @@ export function trustIndex(json: string, catalog: Catalog, now: number): IndexPa
   }
 }
 
-/** Undefined if the path is not in a folder of this project, or no request can name it. */
+/**
+ * Returns the entry at `path`, or undefined if the path is outside this project's folders or cannot be used in a
+ * request.
+ */
 export function entryAt(catalog: Catalog, path: unknown): Entry | undefined {
   if (typeof path !== 'string' || path.length > 1024 || /\/\.{0,2}(?:\/|$)|\p{C}/u.test(path)) return undefined
   for (const kind of KINDS) {
@@ -116,7 +123,7 @@ function rowOf(
     useTotals: totalsOf(fieldsIn(useTotals)),
     isNeeded: isNeeded === true || undefined,
   }
-  // Half a row would read as "no value", "no rotation" or "unused".
+  // Drop a partly invalid row, because it would be misread as "no value", "no rotation" or "unused".
   const isComplete =
     (newest === undefined || row.newest) && (rotation === undefined || row.rotation) && row.uses.length === uses.length
   return isComplete ? row : undefined
@@ -170,7 +177,7 @@ function missingOf({ count, ids }: Fields): EntryIndex['missing'] {
     : undefined
 }
 
-/** The id becomes part of a link. */
+/** Parses a row for an id that DAGs need. The id is validated strictly because it becomes part of a link. */
 function needOf({ kind, id, uses, useTotals }: Fields): IndexedNeed | undefined {
   if (!isOneOf(kind, ['connection', 'variable']) || typeof id !== 'string' || id !== textOf(id)) return undefined
   if (nameProblem(kind, id) !== undefined || /(?:^|\/)\.{0,2}(?:\/|$)/.test(id)) return undefined

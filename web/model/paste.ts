@@ -1,4 +1,4 @@
-/** What each line of a pasted `.env` file becomes. Pure. */
+/** Converts the lines of a pasted `.env` file into entries. Pure. */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { parseDotenv } from '../../src/hub/dotenv.ts'
@@ -19,7 +19,10 @@ import { connectionFrom, envNameOf } from './texts.ts'
 type Outcome = { readonly entry: Entry; readonly data: JsonObject } | { readonly leftOut: string }
 export type PastedLine = { readonly line: number; readonly name: string } & Outcome
 
-/** Lines that are not Airflow's become fields of the project's secret with the name `secret`, unless that is empty. */
+/**
+ * Returns the outcome of each pasted line. Variables unrelated to Airflow become fields of the service secret named
+ * `secret`, or are skipped if `secret` is empty.
+ */
 export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, secret: string): PastedLine[] {
   const declared = declaredEntries(catalogs)
   const byEnvName = new Map(
@@ -40,14 +43,14 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
     const kind = family === undefined ? 'secret' : family === 'CONN' ? 'connection' : 'variable'
     const id = rest?.toLowerCase() ?? secret
     const problem =
-      id === '' ? 'Not a connection or variable. Name a service secret to import it.' : nameProblem(kind, id)
+      id === '' ? 'Not a connection or variable. To import it, enter a service secret name.' : nameProblem(kind, id)
     if (problem !== undefined) return { leftOut: problem }
     const fresh = entryIn(catalog, kind, id)
     const entry =
       (kind === 'secret' ? findDeclared(catalogs, kind, fresh.id) : byEnvName.get(envNameOf(fresh))) ?? fresh
     if (isElsewhere(entry, catalog)) return { leftOut: declaredElsewhere(entry) }
     if (isDecided(entry)) return { leftOut: `${entry.id} is set in plenum.yaml.` }
-    if (kind === 'secret' && value === '') return { leftOut: 'It has no value.' }
+    if (kind === 'secret' && value === '') return { leftOut: 'The value is empty.' }
     if (kind !== 'connection') return { entry, data: { [kind === 'secret' ? name : 'value']: value } }
     try {
       return { entry, data: connectionFrom(id, value) }
@@ -59,9 +62,9 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
   const { values, problems, bare } = parseDotenv(text, new Map())
   return [
     ...[...values].flatMap(([name, { line, value, references, earlier }]): PastedLine[] => [
-      ...earlier.map((above) => ({ line: above, name, leftOut: `Line ${line} overrides it.` })),
+      ...earlier.map((above) => ({ line: above, name, leftOut: `Overridden by line ${line}.` })),
       references.some(({ from }) => from === 'nowhere')
-        ? { line, name, leftOut: 'It uses a variable that no line above sets.' }
+        ? { line, name, leftOut: 'Refers to a variable that is not set on an earlier line.' }
         : { line, name, ...outcomeOf(name, value.reveal()) },
     ]),
     ...problems.map(({ line, text }) => ({
@@ -69,6 +72,6 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
       name: '',
       leftOut: `${text.replace(/^./, (first) => first.toUpperCase())}.`,
     })),
-    ...bare.map((line) => ({ line, name: '', leftOut: 'It has no value.' })),
+    ...bare.map((line) => ({ line, name: '', leftOut: 'This line has no value.' })),
   ].sort((a, b) => a.line - b.line)
 }

@@ -1,4 +1,4 @@
-/** A change of access that somebody asks for on the People screen, and the command that makes the same change. Pure. */
+/** An access change requested on the People screen, and the equivalent CLI command. Pure. */
 import { shellQuote } from '../../src/airflow/index.ts'
 import type { AccessChange } from '../../src/core/people/grants.ts'
 import type { PersonChange } from '../../src/core/people/person.ts'
@@ -8,7 +8,10 @@ export type PeopleRequest = { readonly name: string } & (
   | { readonly of: 'group'; readonly change: AccessChange; readonly mount: string | undefined }
 )
 
-/** `url` is the address of the web UI, if others can open it. */
+/**
+ * Returns the `plenum people` command that makes the requested change. `url` is the web UI's URL, if other users can
+ * reach it.
+ */
 export function commandOf(env: string, request: PeopleRequest, url: string | undefined): string {
   const { name, change } = request
   const options = [

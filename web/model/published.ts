@@ -1,26 +1,29 @@
-/** What the index and the metadata say about an entry, without its value. Pure. */
+/** Derives information about an entry from the index and its metadata, without reading its value. Pure. */
 import { type ConnectionSummary, readSummaryRecord, summarize } from '../../src/hub/connection-summary.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import type { ComputedUses, IndexedEntry, IndexedNeed, IndexedVersion } from '../../src/hub/entry-index.ts'
 import { ageText, agoText, MINUTE } from '../words.ts'
 import { type Entry, type History, isDecided, matchesCatalog } from './entry.ts'
 
-/** What the index of an entry's project has about it. Times are Unix ms. */
+/** The information about an entry in its project's index. Times are Unix milliseconds. */
 export interface Indexed {
   /** Undefined if the entry is newer than the index. */
   readonly row: IndexedEntry | undefined
   readonly at: number
-  /** Null if no apply has found DAG code. */
+  /** When the DAG code was last scanned. Null if no apply has found DAG code. */
   readonly usesAt: number | null
-  /** How many files of the DAG code could not be read or parsed. */
+  /** The number of DAG files that could not be read or parsed. */
   readonly unreadFiles?: number | undefined
-  /** The lookups of its kind whose id is only known at run time. */
+  /** Lookups of this kind of entry whose id is only known at run time. */
   readonly computed?: ComputedUses | undefined
-  /** Whose index it is. */
+  /** The project that the index belongs to. */
   readonly project?: string | undefined
 }
 
-/** The row's version, if it is the current one. A number alone is not enough: a path can be removed and created again. */
+/**
+ * Returns the version in the index row if it is still the current one. Also compares the time, because version numbers
+ * restart when a path is removed and created again.
+ */
 export function indexedVersion(
   row: IndexedEntry | undefined,
   history: History | undefined,
@@ -30,8 +33,8 @@ export function indexedVersion(
 }
 
 /**
- * The type, host and port of the current version, or undefined if they are unknown. `isPartial` means that they come
- * from plenum.yaml, where some field is a reference: a missing one is then unknown, and not empty.
+ * Returns the type, host and port of the current version, or undefined if they are unknown. `isPartial` means that they
+ * come from plenum.yaml and at least one is a reference, so a missing field is unknown rather than empty.
  */
 export function summaryOf(
   entry: Entry,
@@ -59,13 +62,13 @@ export function summaryOf(
 export interface NextRotation {
   /** Short enough for a table cell. */
   readonly text: string
-  /** A sentence. */
+  /** A full sentence that explains `text`. */
   readonly detail: string
   /** `quiet`: no date is known, and nothing is wrong. */
   readonly tone?: 'quiet' | 'warn' | 'bad'
 }
 
-/** Undefined if the index knows no rotation rule. */
+/** Describes an entry's next rotation. Returns undefined if the index has no rotation rule for it. */
 export function nextRotation(
   row: IndexedEntry | undefined,
   history: History | undefined,
@@ -75,10 +78,10 @@ export function nextRotation(
   const { state, everyMs } = row.rotation
   const unknown = (detail: string): NextRotation => ({ text: 'unknown', detail, tone: 'quiet' })
   if (history?.state !== 'there') return unknown('There is no value to rotate.')
-  if (state === undefined) return unknown('No rotation state is published. plenum rotate shows it.')
+  if (state === undefined) return unknown('The rotation status has not been published. Run plenum rotate to see it.')
   const checked = `Checked ${agoText(now - state.checkedAt)}.`
   const isChanged = indexedVersion(row, history) === undefined
-  // A newer version may or may not be a rotation, so it neither confirms a problem nor clears it.
+  // A version newer than the index may or may not be a rotation, so report the problem as possibly out of date.
   const problem = (text: string, detail: string, tone: 'quiet' | 'warn' | 'bad'): NextRotation =>
     isChanged
       ? {
@@ -102,18 +105,18 @@ export function nextRotation(
 }
 
 export interface DagUsage {
-  /** Distinct and sorted. */
+  /** The DAGs that use the entry, sorted and without duplicates. */
   readonly dags: readonly string[]
-  /** Other DAGs, which build an id at run time that may be this one. */
+  /** Other DAGs that might use the entry, because they build an id at run time. */
   readonly possible: readonly string[]
   /** Files that use the entry and belong to no known DAG. */
   readonly files: readonly string[]
-  /** The index cuts long lists short, so these can be more than `dags` and `possible` name. */
+  /** The index truncates long lists, so these counts can exceed the lengths of `dags` and `possible`. */
   readonly dagCount: number
   readonly possibleCount: number
 }
 
-/** Undefined if the usage is unknown, which is not the same as unused. */
+/** Returns the DAGs that use an entry. Undefined means that the usage is unknown, not that the entry is unused. */
 export function dagsOf(indexed: Indexed | undefined): DagUsage | undefined {
   return indexed?.row === undefined || indexed.usesAt === null ? undefined : dagUsage(indexed.row)
 }

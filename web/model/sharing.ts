@@ -1,4 +1,4 @@
-/** What is wrong with the sharing of an entry, judged from metadata alone. Pure. */
+/** Detects problems with shared entries and their copies, using only metadata. Pure. */
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { objectFolder, SHARED } from '../../src/hub/layout.ts'
 import { copiedFrom, isCopy, isUnchangedCopy } from '../../src/hub/marks.ts'
@@ -6,29 +6,38 @@ import { applyCommand } from '../words.ts'
 import type { Attention, Entry, History } from './entry.ts'
 import { type Indexed, indexedVersion } from './published.ts'
 
-/** Older versions may have lost their change record, and would seem to be written outside Plenum. */
+/**
+ * How many recent versions to check. Older versions may have lost their change record, and would look as if they were
+ * written outside Plenum.
+ */
 const RECORDED_VERSIONS = 5
 
-/** By path. Undefined for a copy that does not exist. One that is not in the map was not requested. */
+/**
+ * The history of each copy, by path. The value is undefined if the copy does not exist. A path that is absent from the
+ * map was not requested.
+ */
 export type Copies = ReadonlyMap<string, History | 'hidden' | undefined>
 
-/** The name of the team's folder that has this path of a connection or variable. */
+/** Returns the name of the team folder in the path of a connection or variable. */
 function teamAt({ vault }: Catalog, kind: Entry['kind'], path: string): string {
   return kind === 'secret' ? '' : (path.slice(objectFolder(vault, kind).length + 1).split('/')[0] ?? '')
 }
 
-/** The name in Vault of the project that has the original. Undefined if this is no copy. */
+/** Returns the Vault name of the project that owns the original, or undefined if the entry is not a copy. */
 export function ownerOfCopy({ catalog, kind }: Entry, history: History | undefined): string | undefined {
   const original = history && copiedFrom(history.marks)
   return catalog && original !== undefined ? teamAt(catalog, kind, original) : undefined
 }
 
-/** The copies that were stale when this version was published. Undefined if it was not, or they were not checked. */
+/**
+ * Returns the copies that were stale when this version was published to the index. Returns undefined if the version is
+ * not in the index or its copies were not checked.
+ */
 export function publishedStale(indexed: Indexed | undefined, history: History): readonly string[] | undefined {
   return indexedVersion(indexed?.row, history) && indexed?.row?.staleCopies
 }
 
-/** The first problem among the copies at `paths`. For one that is not in `copies`, the index decides. */
+/** Returns the first problem with the copies at `paths`. Falls back to the index for a copy that is not in `copies`. */
 export function copyIssue(
   {
     env,
@@ -43,7 +52,7 @@ export function copyIssue(
   const apply = applyCommand(env)
   for (const path of paths) {
     const team = teamAt(entry.catalog, entry.kind, path)
-    const its = `Its copy for ${team === SHARED ? 'all teams' : team} in ${env}`
+    const its = `The copy for ${team === SHARED ? 'all teams' : team} in ${env}`
     const stale = (text: string): Attention => ({ tone: 'bad', label: 'stale copy', text })
     const copy = copies.get(path)
     if (copy === 'hidden' || !copies.has(path)) {
@@ -61,11 +70,13 @@ export function copyIssue(
 }
 
 function isBehind(original: History, copy: History, path: string, indexed: Indexed | undefined): boolean {
-  // The publisher compares values, so it knows of an original that was rewritten with the same value.
+  // Prefer the index: publishing compares values, so a copy is not flagged when the original was rewritten with the
+  // same value.
   const published = publishedStale(indexed, original)
   if (indexed && published) return published.includes(path) && copy.at <= indexed.at
   if (copy.at < original.at) return true
-  // A later change of single fields is repeated on the copy, and does not bring along an earlier one that it missed.
+  // A newer copy can still be stale. A change to individual fields is also applied to the copy, but does not include
+  // earlier changes that the copy missed.
   const { newest, staleCopies } = indexed?.row ?? {}
   if (indexed === undefined || newest === undefined) return false
   const later = original.versions.slice(0, RECORDED_VERSIONS).filter(({ number }) => number > newest.version)
@@ -74,11 +85,11 @@ function isBehind(original: History, copy: History, path: string, indexed: Index
   return later.some(({ at, reported }, index) => reported === undefined && !isCopied(at, later[index - 1]?.at))
 }
 
-/** For a team's own entry that has the id of one that `owner` shares with it. */
+/** Returns the issue to show when a team's own entry has the same id as an entry that `owner` shares with the team. */
 export function hidingIssue(env: string, { kind, catalog }: Entry, owner: string): Attention {
   return {
     tone: 'bad',
     label: 'conflict',
-    text: `In ${env} it hides the ${kind} that ${owner} shares with ${catalog?.project}, which blocks plenum apply. Save its values under another id, and delete it.`,
+    text: `In ${env}, this entry hides the ${kind} that ${owner} shares with ${catalog?.project}, which blocks plenum apply. Save its values under another id, then delete it.`,
   }
 }

@@ -1,4 +1,4 @@
-/** An entry from the texts that people paste, and as the texts that they copy. Pure. */
+/** Parses pasted connections, and formats entries for copying as a URI, an environment variable or YAML. Pure. */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import {
   connectionEnvName,
@@ -16,7 +16,10 @@ import { sentence } from '../words.ts'
 import { type Entry, isDecided, nameOf } from './entry.ts'
 import { dataOf, editOf, type Fields } from './fields.ts'
 
-/** Reads a URI or JSON. @throws {Error} whose message holds no piece of the text. */
+/**
+ * Parses a connection from a URI or JSON.
+ * @throws {Error} if it is invalid. The message never includes any of the input.
+ */
 export function connectionFrom(id: string, text: string): JsonObject {
   const reading = readConnectionText(id, sensitive(text))
   if ('problem' in reading)
@@ -24,7 +27,7 @@ export function connectionFrom(id: string, text: string): JsonObject {
   return assembleData('connection', reading.fields).reveal()
 }
 
-/** The text of an `extra` whose numbers would change if it became an object. */
+/** Returns `extra` as a string if parsing it would change one of its numbers, otherwise undefined. */
 function inexactExtra({ extra = null }: JsonObject): string | undefined {
   const { text } = editOf(extra)
   return numbersSurvive(text) ? undefined : text
@@ -33,7 +36,10 @@ function inexactExtra({ extra = null }: JsonObject): string | undefined {
 export function asUri({ id }: Entry, data: JsonObject): string {
   const stored = data['conn_uri'] ?? data['uri']
   if (typeof stored === 'string') return stored
-  if (inexactExtra(data) !== undefined) throw new Error('A URI would change a number in its extra. Copy it as JSON.')
+  if (inexactExtra(data) !== undefined)
+    throw new Error(
+      'Converting this connection to a URI would change a number in its extra field. Copy it as JSON instead.',
+    )
   return formatConnectionUri(parseConnectionJson(id, sensitive(exactJsonText(data)))).reveal()
 }
 
@@ -46,7 +52,10 @@ export function asEnvLine(entry: Entry, data: JsonObject): string {
   return `${shellQuote(envNameOf(entry))}=${shellQuote(editOf(value).text)}`
 }
 
-/** `open` has the values that may stand in the file. Every other field gets a reference. */
+/**
+ * Formats an entry for plenum.yaml. `open` contains the values that are safe to write in the file. Every other field
+ * gets a reference.
+ */
 export function asYaml(entry: Entry, names: readonly string[], open: Fields): string {
   const fields = isDecided(entry)
     ? Object.entries(entry.declared?.fields ?? {}).map(([name, source]) => [name, written(source)] as const)

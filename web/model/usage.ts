@@ -1,4 +1,4 @@
-/** Sentences about the DAGs that use an entry, and about what the scan of the DAG code could not tell. Pure. */
+/** Messages about which DAGs use an entry, and about the limits of the DAG code scan. Pure. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import type { EntryIndex } from '../../src/hub/entry-index.ts'
 import { agoText } from '../words.ts'
@@ -6,12 +6,12 @@ import type { Findings } from './checks.ts'
 import type { Kind } from './entry.ts'
 import { type DagUsage, dagsOf, type Indexed } from './published.ts'
 
-/** The lookups of both kinds whose id is only known at run time. */
+/** Counts the connection and variable lookups whose id is only known at run time. */
 export function computedCount({ computed }: Pick<EntryIndex, 'computed'>): number {
   return (computed?.connection?.count ?? 0) + (computed?.variable?.count ?? 0)
 }
 
-/** Why an entry may have more uses than were found. */
+/** Returns the reasons why an entry may have more uses than the scan found. */
 export function usageCaveats(kind: Kind, { computed, unreadFiles = 0 }: Partial<Indexed> = {}): string[] {
   const count = computed?.count ?? 0
   return [
@@ -22,15 +22,18 @@ export function usageCaveats(kind: Kind, { computed, unreadFiles = 0 }: Partial<
   ]
 }
 
-/** Such as `15 DAGs (a, b and 13 more) and dags/lib.py`. Empty if nothing is known to name the entry. */
-export function usersText({ dags, dagCount, files }: DagUsage, most: number): string {
-  const named = dags.slice(0, most)
+/**
+ * Describes what uses an entry, such as `15 DAGs (a, b and 13 more) and dags/lib.py`. Returns an empty string if no use
+ * is known.
+ */
+export function usersText({ dags, dagCount, files }: DagUsage, max: number): string {
+  const named = dags.slice(0, max)
   const more = dagCount > named.length ? ` and ${dagCount - named.length} more` : ''
   const ofDags = dagCount > 0 && `${plural(dagCount, 'DAG')} (${named.join(', ')}${more})`
-  return [ofDags, abridged(files, most)].filter(Boolean).join(' and ')
+  return [ofDags, abridged(files, max)].filter(Boolean).join(' and ')
 }
 
-/** For the review of a deletion. */
+/** Returns the warnings and notes about DAG usage to show before an entry is deleted. */
 export function deletionFindings(
   kind: Kind,
   indexed: Indexed | undefined,
@@ -38,7 +41,7 @@ export function deletionFindings(
 ): Pick<Findings, 'warnings'> & { readonly notes: readonly string[] } {
   if (kind === 'secret') return { warnings: [], notes: [] }
   const usage = dagsOf(indexed)
-  if (!usage || !indexed?.usesAt) return { warnings: [], notes: ['It is not known which DAGs use it.'] }
+  if (!usage || !indexed?.usesAt) return { warnings: [], notes: ['Plenum cannot tell which DAGs use this entry.'] }
   const users = usersText(usage, 20)
   const warnings = [
     ...(users ? [`Used by ${users}.`] : []),

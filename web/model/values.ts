@@ -1,4 +1,6 @@
-/** What the entry screen may show of an entry's values without revealing a secret, and how sure it is of each. Pure. */
+/**
+ * Determines which of an entry's values can be shown without revealing a secret, and how reliable each one is. Pure.
+ */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 import { type ConnectionSummary, LEFT_OUT, summarize } from '../../src/hub/connection-summary.ts'
@@ -8,9 +10,9 @@ import { type Entry, type History, isDecided, matchesCatalog } from './entry.ts'
 import { type Fields, fieldsOf, lossOf } from './fields.ts'
 import { isUri } from './form.ts'
 
-/** What is kept after the values were read. It holds no secret. */
+/** The information that stays in memory after an entry's values are read. Contains no secrets. */
 export interface Reading {
-  /** Includes the settings inside a URI, or inside an `extra` that is stored as text. */
+  /** The non-secret fields, including those inside a URI or inside an `extra` that is stored as a string. */
   readonly settings: Fields
   readonly summary: ConnectionSummary | undefined
   readonly loss: string | undefined
@@ -19,16 +21,16 @@ export interface Reading {
 export function readingOf(entry: Entry, data: JsonObject): Reading {
   const summary = entry.kind === 'connection' ? summarize(sensitive(data)) : undefined
   const loss = lossOf(entry, data)
-  // Any part of a URI that Airflow cannot read may be the password.
+  // Do not unpack a URI that Airflow cannot parse, because any part of it might be the password.
   const unpacked = summary ? [...unpackedFields(entry, sensitive(data))] : []
   const all = [...fieldsOf(data), ...unpacked.map(([name, value]) => [name, value.reveal()] as const)]
   const settings = new Map(all.filter(([name, value]) => isSetting(entry, summary?.type ?? '', name, value)))
   return { settings, summary, loss }
 }
 
-/** Whether "Show settings" may show this field. Only its value can settle that. */
+/** Returns whether "Show settings" might show this field. The final decision depends on the field's value. */
 export function mayBeSetting(entry: Entry, type: string, field: string): boolean {
-  // A number passes wherever the name and the source of the field allow a setting.
+  // Test with a number, which counts as a setting whenever the field's name and source allow it.
   return entry.kind === 'connection' && isSetting(entry, type, field, 0)
 }
 
@@ -38,7 +40,10 @@ function isSetting({ kind, id, declared }: Entry, type: string, field: string, v
 
 export interface KnownValue {
   readonly value: Json
-  /** `reported`: the writer or plenum.yaml says so, which may be wrong. `shortened`: only the start of a host. */
+  /**
+   * `reported`: taken from the writer's metadata or from plenum.yaml, so it may be wrong. `shortened`: a truncated host
+   * name.
+   */
   readonly certainty: 'read' | 'reported' | 'shortened'
 }
 
@@ -48,7 +53,10 @@ export function isWhole(one: KnownValue | undefined): one is KnownValue & { cert
 
 export type KnownValues = ReadonlyMap<string, KnownValue>
 
-/** The fields that need no read, because the writer of a connection records them. */
+/**
+ * The fields that can be shown without reading the secret, because they are recorded in metadata when a connection is
+ * written.
+ */
 export const SUMMARIZED: readonly string[] = ['conn_type', 'host', 'port']
 
 interface Sources {
@@ -74,7 +82,7 @@ export function knownValues({ entry, history, names, summary, settings }: Source
   return new Map([...summarized, ...exact])
 }
 
-/** The fields of a connection that are not stored by themselves, and what each is a part of. */
+/** Maps each connection field that is not stored separately to the value that contains it (the URI or `extra`). */
 export function partsOf(names: readonly string[], values: KnownValues): Map<string, string> {
   const whole = isUri(names) ? 'the URI' : names.includes('extra') ? 'extra' : undefined
   const parts = [...(isUri(names) ? ['conn_type'] : []), ...values.keys()].filter((name) => !names.includes(name))
@@ -89,7 +97,7 @@ function summaryFields(summary: ConnectionSummary | undefined): Record<string, s
   return { conn_type: summary?.type, host: summary?.host, port: summary?.port }
 }
 
-/** None if Vault may hold something else. */
+/** Returns the literal values declared in plenum.yaml, or an empty list if Vault may contain different values. */
 function appliedLiterals(entry: Entry, history: History, summary: ConnectionSummary | undefined): [string, Json][] {
   if (!isDecided(entry) || !matchesCatalog(history)) return []
   const literals = Object.entries(entry.declared?.fields ?? {}).flatMap(([name, source]): [string, Json][] =>

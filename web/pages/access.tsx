@@ -1,4 +1,7 @@
-/** Access: the strongest permission of each role, person and group, on the hub's folders or on one entry. */
+/**
+ * The Access screen: shows the highest permission that each role, user and group has on the hub's folders or on one
+ * entry.
+ */
 import { useMemo } from 'preact/hooks'
 import { grantedBy, rightOn, RIGHTS, ROLE_OF } from '../../src/core/access/rights.ts'
 import { addressOf, go, parameter, setParameter } from '../address.ts'
@@ -18,11 +21,14 @@ import { ageText } from '../words.ts'
 interface Area {
   readonly title: string
   readonly paths: readonly string[]
-  /** One entry with its copies: access to any of these paths is access to the entry. */
+  /** True if the paths are one entry and its copies, so that access to any of them counts as access to the entry. */
   readonly isEntry?: true
 }
 
-/** A folder is judged by its declared entries, and by a name that no policy singles out. */
+/**
+ * Returns the areas to show as columns. Access to a folder is tested on its declared entries, and on a placeholder name
+ * that no policy mentions.
+ */
 function areasOf(catalogs: Catalogs): Area[] {
   const pathsOf = (some: readonly Catalogs[0][], kinds: readonly Kind[]) => [
     ...some.flatMap((catalog) =>
@@ -39,7 +45,8 @@ function areasOf(catalogs: Catalogs): Area[] {
 }
 
 function entryArea(catalogs: Catalogs, find: string): Area | undefined {
-  // Teams that are apart may declare the same id, and none may hide the readers of another's entry.
+  // With `teams: apart`, several teams may declare the same id. Include every match, so that one team's entry cannot
+  // hide who can read another's.
   const found = catalogs.flatMap(({ entries }) => entries).filter(({ id, path }) => id === find || path === find)
   if (found[0])
     return { title: found[0].id, paths: found.flatMap(({ path, copies = [] }) => [path, ...copies]), isEntry: true }
@@ -90,7 +97,7 @@ export function Access({ env }: { env: string }) {
           <RoleLegend />
           <p class="quiet">
             Computed from Vault’s policies. “(some)” means that the role covers only some of these entries. Policies
-            attached to single tokens or entities are not covered. Roles are given in{' '}
+            attached directly to tokens or entities are not included. Assign roles in{' '}
             <a href={addressOf(`${env}/people`)}>People</a>.
           </p>
           <p class="quiet">
@@ -101,7 +108,7 @@ export function Access({ env }: { env: string }) {
           </p>
           {access?.unparsed.map(({ name, text }) => (
             <details key={name}>
-              <summary class="warn">The policy {name} could not be parsed, and is not counted.</summary>
+              <summary class="warn">The policy {name} could not be parsed and is not included.</summary>
               <pre>{text}</pre>
             </details>
           ))}
@@ -197,7 +204,10 @@ function Holders({ holders, areas, find }: { holders: readonly Holder[]; areas: 
   )
 }
 
-/** Each path is asked for twice, and OpenBao takes 1,000 strings in a request. */
+/**
+ * The maximum number of entry paths to check. Each is sent twice (data and metadata), and OpenBao accepts at most 1,000
+ * strings per request.
+ */
 const MAX_PATHS = 400
 
 function OwnRights({ env, areas }: { env: string; areas: readonly Area[] }) {
@@ -218,8 +228,8 @@ function OwnRights({ env, areas }: { env: string; areas: readonly Area[] }) {
   return (
     <>
       <Notice>
-        Showing only your own access, as {sessions.get(env)?.name}. Seeing everyone’s needs a role in all projects, or
-        the operator role.
+        Showing only your own access, as {sessions.get(env)?.name}. To see everyone’s access, you need a role in all
+        projects or the operator role.
       </Notice>
       <Pending of={loaded} />
       <table>

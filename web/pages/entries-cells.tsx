@@ -1,4 +1,4 @@
-/** The cells of one row of the list. */
+/** Renders the cells of one row in the entry list. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import { entryAddress } from '../address.ts'
 import { editedIn, nameOf } from '../model/entry.ts'
@@ -18,7 +18,7 @@ interface CellsProps {
   readonly columns: readonly Column[]
   /** The environment whose details are shown. */
   readonly env: string
-  /** The issues take the place of most details. */
+  /** Whether to show the row's issues instead of most of the detail columns. */
   readonly showsIssues: boolean
   readonly isSelected: boolean
   readonly onSelect: (() => void) | undefined
@@ -115,7 +115,7 @@ function Usage({ item, usage }: { item: Item | undefined; usage: DagUsage | unde
 function stateOf({ entry, items, project }: Row, { env, value, error }: Column) {
   if (!sessions.has(env)) return null
   if (error !== undefined)
-    return isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'none' : 'no answer'
+    return isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'none' : 'no response'
   const item = items.find((one) => one.env === env)
   const isAwaited = value?.isPreview ? !item || item.lacks === 'history' : item?.lacks === 'history' && !item.indexed
   if (value === undefined || isAwaited) return <i class="bar" />

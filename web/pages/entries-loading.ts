@@ -1,4 +1,7 @@
-/** When the list sends requests: as it opens, as the tab regains focus, on Refresh, and for rows that have no index. */
+/**
+ * Loads the entry list. Requests are sent when the list opens, when the tab regains focus, on Refresh, and for rows
+ * that have no index.
+ */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { ASK_AGAIN_AFTER, useAction, useLoad, useRedraw, useWindowEvent } from '../parts/hooks.ts'
@@ -11,7 +14,10 @@ import { ENVIRONMENTS } from '../vault/site.ts'
 import { MINUTE } from '../words.ts'
 import type { Column, Row } from './entries-rows.ts'
 
-/** Shown while the list loads again, so that going back to it is instant and can restore the scroll position. */
+/**
+ * The last loaded inventories. They are shown during a reload, so that returning to the list is instant and can restore
+ * the scroll position.
+ */
 const latest = new WeakMap<object, Inventory>()
 
 export function useColumns(): { columns: Column[]; isLoading: boolean; reload: () => void } {
@@ -26,7 +32,7 @@ export function useColumns(): { columns: Column[]; isLoading: boolean; reload: (
   useWindowEvent('published', reload)
   for (const type of ['focus', 'visibilitychange'])
     useWindowEvent(type, () => !document.hidden && Date.now() - startedAt.current > MINUTE && reload())
-  // Each environment loads by itself, so that a slow one does not delay the others.
+  // Load each environment separately, so that a slow one does not delay the others.
   const columns = ENVIRONMENTS.map((env) => {
     const memory = memoryOf(env)
     const load = async () => {
@@ -44,7 +50,10 @@ export function useColumns(): { columns: Column[]; isLoading: boolean; reload: (
   return { columns, isLoading: columns.some(({ isLoading }) => isLoading), reload }
 }
 
-/** Checks rows live and then reloads. `progress` is set meanwhile. Leaving the list stops it. */
+/**
+ * Provides `refresh`, which checks rows against Vault and then reloads the list. `progress` is set while it runs. It
+ * stops when the user leaves the list.
+ */
 export function useRefresh(reload: () => void) {
   const { run, error } = useAction()
   const [progress, setProgress] = useState<{ done: number; total: number }>()
@@ -66,8 +75,11 @@ export function useRefresh(reload: () => void) {
   return { refresh, progress, error }
 }
 
-/** For projects without an index: requests what these rows lack, in batches, so that rows scrolled past are skipped. */
-export function useCompletion(rows: readonly Row[], onLearnt: () => void): unknown {
+/**
+ * Fetches the missing details of rows whose project has no index. Works in batches, so that rows the user scrolled past
+ * are skipped.
+ */
+export function useCompletion(rows: readonly Row[], onFetched: () => void): unknown {
   const busy = useRef(new Set<string>())
   const [failure, setFailure] = useState<{ env: string; error: unknown }>()
   useLayoutEffect(() => {
@@ -75,16 +87,16 @@ export function useCompletion(rows: readonly Row[], onLearnt: () => void): unkno
     for (const { env } of lacking) {
       if (busy.current.has(env)) continue
       busy.current.add(env)
-      const goOn = () => {
+      const resume = () => {
         busy.current.delete(env)
         setFailure((before) => (before?.env === env ? undefined : before))
-        onLearnt()
+        onFetched()
       }
       mapBounded(lacking.filter((item) => item.env === env).slice(0, 10 * AT_ONCE), AT_ONCE, complete).then(
-        goOn,
+        resume,
         (error: unknown) => {
           setFailure({ env, error })
-          setTimeout(goOn, ASK_AGAIN_AFTER)
+          setTimeout(resume, ASK_AGAIN_AFTER)
         },
       )
     }

@@ -1,16 +1,17 @@
-/** Keeps the list's filters, scroll position and focused row while the person looks at an entry. */
+/** Preserves the entry list's filters, scroll position and focused row while the user views an entry. */
 import { useLayoutEffect } from 'preact/hooks'
 
 let left: { readonly path: string; readonly search: string; readonly top: number; readonly link: string } | undefined
 
 export function rememberPosition({ target, ctrlKey, metaKey, shiftKey }: MouseEvent): void {
   const link = target instanceof Element ? target.closest('a') : null
-  // With these keys the link opens elsewhere, and the list stays.
+  // With a modifier key the link opens in another tab or window, so there is no position to restore.
   if (link && !ctrlKey && !metaKey && !shiftKey)
     left = { path: link.pathname, search: location.search, top: scrollY, link: link.href }
 }
 
-// A plain link from that entry to the list acts like Back. Any other screen ends the visit.
+// A plain link from the opened entry to the list acts like Back. Navigating to any other screen discards the saved
+// position.
 addEventListener('popstate', () => {
   if (left === undefined || location.pathname === left.path) return
   if (location.pathname === '/ui/entries' && location.search === '')
@@ -25,7 +26,7 @@ export function useRestoredPosition(redraw: () => void): void {
     left = undefined
     scrollTo(0, top)
     redraw()
-    // After the rows at this position are rendered, and the frame has focused the screen.
+    // Wait until the rows at this position are rendered and `Page` has focused the main element.
     const timer = setTimeout(() => {
       const links = [...document.querySelectorAll<HTMLAnchorElement>('.entries a')]
       const row = links.find(({ href }) => href === link)?.closest('[role=row]')

@@ -1,4 +1,4 @@
-/** The rows of the list: the inventories of all environments side by side, and the filters over them. */
+/** Builds the rows of the entry list by merging the inventories of all environments, and searches and filters them. */
 import { type Attention, declaredType, type Entry, hasOwnFolder, KINDS } from '../model/entry.ts'
 import { dagsOf, nextRotation, summaryOf } from '../model/published.ts'
 import type { Loaded } from '../parts/hooks.ts'
@@ -16,7 +16,7 @@ export interface Row {
   readonly entry: Entry
   readonly project: string
   readonly items: Item[]
-  /** What a search matched, unless that is the name, the type or the project. */
+  /** The detail that matched the search. Not set if the match was in the name, type or project. */
   readonly match?: string
 }
 
@@ -27,7 +27,7 @@ export function rowsOf(columns: readonly Column[]): Row[] {
     const { kind, id, catalog } = entry
     const project = catalog?.project ?? ''
     const common = `${KINDS.indexOf(kind)} ${id}${entry.sharedBy === undefined ? '' : ' (shared)'}`
-    // Teams that are apart may each have an entry of the same id.
+    // With `teams: apart`, several teams may have an entry with the same id.
     const isOther = catalog && hasOwnFolder(catalog, kind) && (rows.get(common)?.project ?? project) !== project
     const key = isOther ? `${common} ${project}` : common
     const row = rows.get(key) ?? { key, entry, project, items: [] }
@@ -39,7 +39,10 @@ export function rowsOf(columns: readonly Column[]): Row[] {
   )
 }
 
-/** An index or a change list may name an undeclared entry that no longer exists. */
+/**
+ * Returns whether an item gets a row. An index or change list can still mention an undeclared entry that no longer
+ * exists.
+ */
 function isShown(item: Item): boolean {
   if (item.entry.sharedBy !== undefined) return item.history ? item.history.state === 'there' : item.lacks !== undefined
   return isOriginal(item) && (item.entry.declared ?? item.history ?? item.lacks) !== undefined
@@ -49,12 +52,12 @@ export function isKnown({ lacks }: Item): boolean {
   return lacks !== 'history' && lacks !== 'right'
 }
 
-/** What the list shows about an entry in one environment, beside its age. */
+/** Returns the details that the list shows for an entry in one environment, other than its age. */
 export function detailsOf(item: Item, now: number) {
   const { entry, history, indexed } = item
   const version = history?.origin ?? history
   return {
-    // A version that has not been seen may differ from plenum.yaml.
+    // If the current version is unknown, show no summary, because the version may differ from plenum.yaml.
     summary: isKnown(item) ? summaryOf(entry, history, indexed?.row) : undefined,
     by: history?.state === 'there' ? version?.by : undefined,
     rotation: isKnown(item) ? nextRotation(indexed?.row, history, now) : undefined,
@@ -62,7 +65,7 @@ export function detailsOf(item: Item, now: number) {
   }
 }
 
-/** Undefined for an entry that is not shared. */
+/** Returns the "Shared by" or "Shared with" label, or undefined if the entry is not shared. */
 export function sharingText({ sharedBy, declared }: Entry): string | undefined {
   if (sharedBy !== undefined) return `Shared by ${sharedBy || 'another project'}`
   const teams = declared?.sharedWith ?? []
@@ -70,15 +73,15 @@ export function sharingText({ sharedBy, declared }: Entry): string | undefined {
 }
 
 interface Searchable {
-  /** In lowercase: what every row shows, however narrow the window is. */
+  /** The lowercase text that a row shows at every window width. */
   readonly evident: string
-  /** Each has a text in lowercase, and how to name a match in it. */
+  /** Other searchable strings, in lowercase, each with the label to show when it matches. */
   readonly details: readonly (readonly [text: string, label: string])[]
 }
 
 const searchables = new WeakMap<Row, Searchable>()
 
-/** Built at the first search, so that the list appears sooner. */
+/** Returns the searchable text of a row. It is built on the first search, so that the list renders sooner. */
 function searchableOf(row: Row): Searchable {
   const known = searchables.get(row)
   if (known !== undefined) return known
@@ -97,7 +100,10 @@ function searchableOf(row: Row): Searchable {
   return searchable
 }
 
-/** The rows that have every word, in any environment. Those that match by a detail come last, and say by which. */
+/**
+ * Returns the rows that match every word of the query, in any environment. Rows that match only through a detail come
+ * last, with `match` set to that detail.
+ */
 export function search(rows: readonly Row[], query: string): readonly Row[] {
   const words = query.toLowerCase().split(' ').filter(Boolean)
   if (words.length === 0) return rows
@@ -112,7 +118,7 @@ export function search(rows: readonly Row[], query: string): readonly Row[] {
   return found.sort(({ match: a = '' }, { match: b = '' }) => Number(a > b) - Number(a < b))
 }
 
-/** The worst first. */
+/** Returns a row's issues in all environments, most severe first. */
 export function issuesOf({ items }: Row): (Pick<Attention, 'tone' | 'text'> & { readonly env: string })[] {
   const issues = items.flatMap((item) => {
     const { tone, detail } = (isKnown(item) && nextRotation(item.indexed?.row, item.history, Date.now())) || {}
@@ -130,7 +136,10 @@ function isOld({ history }: Item): boolean {
   return history?.state === 'there' && (history.origin ?? history).at < Date.now() - OLD_DAYS * DAY
 }
 
-/** By the value of `show` in the address. A declared entry that is deleted stays in the list, as an issue. */
+/**
+ * Returns the rows for each filter, keyed by the URL's `show` parameter. A declared entry that was deleted stays in the
+ * default view, as an issue.
+ */
 export function filtered(rows: readonly Row[]): Record<'' | 'issues' | 'old' | 'deleted', readonly Row[]> {
   return {
     '': rows.filter(({ items }) => items.some((item) => item.entry.declared || !isDeleted(item))),

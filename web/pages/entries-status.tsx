@@ -1,4 +1,4 @@
-/** Says how old and how complete the list is. */
+/** Status notices that show how recent and how complete the entry list is. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import { computedCount } from '../model/usage.ts'
 import { useNow } from '../parts/hooks.ts'
@@ -9,7 +9,10 @@ import { isPublishing } from '../vault/publishing.ts'
 import { agoText, applyCommand, entryCount, MINUTE } from '../words.ts'
 import type { Column, Row } from './entries-rows.ts'
 
-/** The age of the oldest version among `rows` in each environment, and of what was published for `env`. */
+/**
+ * Shows the age of the oldest version information in `rows` for each environment, and the age of the data published for
+ * `env`.
+ */
 export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows: readonly Row[]; env: string }) {
   const now = useNow(MINUTE)
   const oldest = new Map(columns.flatMap((column) => (column.value ? [[column.env, column.value.readAt]] : [])))
@@ -23,9 +26,9 @@ export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows:
   }
   const ages = Array.from(oldest, ([where, at]) => ({ where, text: agoText(now - at) }))
   const indexes = columns.find((column) => column.env === env)?.value?.indexes.values() ?? []
-  // Each index has the count of the whole folder.
+  // Every index stores the count for the whole hub folder, so use the maximum rather than the sum.
   const lookups = Array.from(indexes, ({ index }) => (typeof index === 'string' ? 0 : computedCount(index))).reduce(
-    (most, count) => Math.max(most, count),
+    (max, count) => Math.max(max, count),
     0,
   )
   const isSame = ages.every(({ text }) => text === ages[0]?.text)
@@ -58,14 +61,14 @@ export function Gaps({
     absent.length > 0 && `No index is published for ${abridged(absent, 3)} in ${env}, so some details are unknown.`,
     damaged.length > 0 && `The index of ${abridged(damaged, 3)} in ${env} is damaged and was ignored.`,
     unchecked > 0
-      ? `Not checked in ${env}: ${entryCount(unchecked)} that changed since the last apply. Refresh checks them.`
+      ? `${entryCount(unchecked)} in ${env} changed since the last apply and may be out of date here. Click Refresh to check.`
       : isBehind &&
-        `Many entries in ${env} changed since the last apply, and some may be out of date. Refresh checks them.`,
+        `Many entries in ${env} changed since the last apply, and some may be out of date here. Click Refresh to check.`,
   ].filter(Boolean)
   const warnings = [
     ...ignored,
     ...unlisted.map(
-      (folder) => `${folder} in ${env} cannot be listed, so undeclared entries may be missing. Use plenum list.`,
+      (folder) => `Cannot list ${folder} in ${env}, so undeclared entries may be missing. Run plenum list to see them.`,
     ),
   ]
   return (

@@ -1,4 +1,7 @@
-/** The table of the list. All lines have one height, so only those near the view are in the document. */
+/**
+ * The virtualized table of entries. All lines have the same height, so only the lines near the viewport need to be
+ * rendered.
+ */
 import { useMemo, useRef } from 'preact/hooks'
 import { nameOf } from '../model/entry.ts'
 import { useRedraw, useWindowEvent } from '../parts/hooks.ts'
@@ -12,9 +15,12 @@ import { type Column, type Row, sharingText } from './entries-rows.ts'
 
 const DETAILS = { host: 'Host', usage: 'Used by', rotation: 'Next rotation', source: 'Source', by: 'Changed by' }
 
-/** Lines above and below the view, so that the keys always find a next one. */
+/**
+ * The number of extra lines rendered above and below the viewport, so that keyboard navigation always finds the next
+ * row.
+ */
 const MARGIN = 12
-/** The width of the tag "shared", in characters. */
+/** The width of the "shared" tag, in characters. */
 const TAG_WIDTH = 8
 
 interface TableProps {
@@ -23,18 +29,18 @@ interface TableProps {
   /** The environment whose details are shown. */
   readonly env: string
   readonly showsIssues: boolean
-  /** The rows whose versions a filter needs. Default: those in view. */
+  /** The rows whose versions must be loaded for the active filter. Defaults to the visible rows. */
   readonly needed: readonly Row[] | undefined
   readonly selected: ReadonlySet<string>
   readonly isSelectable: (row: Row) => boolean
   readonly onSelect: (key: string) => void
-  readonly onLearnt: () => void
+  readonly onFetched: () => void
 }
 
 const groupOf = (row: Row | undefined) => row && `${row.project} ${row.match ?? ''}`
 
 export function EntriesTable(props: TableProps) {
-  const { columns, rows, env, showsIssues, needed, selected, isSelectable, onSelect, onLearnt } = props
+  const { columns, rows, env, showsIssues, needed, selected, isSelectable, onSelect, onFetched } = props
   const lines = useMemo(
     () =>
       rows.flatMap((row, index) =>
@@ -42,12 +48,12 @@ export function EntriesTable(props: TableProps) {
       ),
     [rows],
   )
-  // It never shrinks, so that the columns stay in place during a search.
+  // The name column's width never shrinks, so that the columns do not move during a search.
   const longest = useRef(0)
   longest.current = useMemo(
     () =>
       rows.reduce(
-        (most, { entry }) => Math.max(most, nameOf(entry).length + (sharingText(entry) ? TAG_WIDTH : 0)),
+        (max, { entry }) => Math.max(max, nameOf(entry).length + (sharingText(entry) ? TAG_WIDTH : 0)),
         longest.current,
       ),
     [rows],
@@ -63,7 +69,7 @@ export function EntriesTable(props: TableProps) {
     Math.min(lines.length - count, Math.floor((scrollY - (frame.current?.offsetTop ?? 0)) / height) - MARGIN),
   )
   const near = lines.slice(first, first + count)
-  const error = useCompletion(needed ?? near.flatMap(({ row, isHead }) => (isHead ? [] : row)), onLearnt)
+  const error = useCompletion(needed ?? near.flatMap(({ row, isHead }) => (isHead ? [] : row)), onFetched)
   return (
     <>
       <Pending of={{ value: rows, error }} />

@@ -1,4 +1,6 @@
-/** Entries: the whole hub in one table, with a column for each environment. No value is read for it. */
+/**
+ * The Entries screen: all entries of the hub in one table, with a column for each environment. It never reads a value.
+ */
 import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { addressOf, parameter, setParameter } from '../address.ts'
@@ -20,11 +22,11 @@ import { NewEntry } from './new-entry.tsx'
 import { Paste } from './paste.tsx'
 
 interface Batch {
-  readonly verb: 'Save' | 'Delete' | 'Bring back'
+  readonly verb: 'Save' | 'Delete' | 'Undelete'
   readonly writes: readonly Write[]
 }
 
-const PAST = { Save: 'saved', Delete: 'deleted', 'Bring back': 'brought back' }
+const PAST = { Save: 'saved', Delete: 'deleted', Undelete: 'undeleted' }
 
 const FILTERS = [
   ['', 'All'],
@@ -38,11 +40,11 @@ export function Entries() {
   const [done, setDone] = useState<Batch>()
   const { columns, isLoading, reload } = useColumns()
   const { refresh, progress, error } = useRefresh(reload)
-  const [learnt, onLearnt] = useRedraw()
-  const all = useMemo(() => rowsOf(columns), [learnt, ...columns.map(({ value }) => value)])
+  const [fetchCount, onFetched] = useRedraw()
+  const all = useMemo(() => rowsOf(columns), [fetchCount, ...columns.map(({ value }) => value)])
   const env = signedIn().find((one) => one === parameter('env')) ?? defaultEnvironment()
   const find = parameter('find')
-  // `look` is the name in links from earlier releases.
+  // Links from earlier releases use `show=look` for the Issues filter.
   const show = FILTERS.find(([name]) => name === parameter('show').replace(/^look$/, 'issues'))?.[0] ?? ''
   const found = useMemo(() => search(all, find), [all, find])
   const views = useMemo(() => filtered(found), [found])
@@ -118,9 +120,9 @@ export function Entries() {
           {done.verb === 'Delete' && (
             <Button
               look="link"
-              onClick={() => setReview({ verb: 'Bring back', writes: done.writes.map(({ seen }) => takingBack(seen)) })}
+              onClick={() => setReview({ verb: 'Undelete', writes: done.writes.map(({ seen }) => takingBack(seen)) })}
             >
-              Take back
+              Undo
             </Button>
           )}
         </Notice>
@@ -173,7 +175,7 @@ export function Entries() {
         needed={show === '' ? undefined : found}
         selected={selected}
         isSelectable={(row) => ENVIRONMENTS.some((one) => mayWrite(one, row))}
-        onLearnt={onLearnt}
+        onFetched={onFetched}
         onSelect={(key) =>
           setSelected(new Set(selected.has(key) ? [...selected].filter((one) => one !== key) : [...selected, key]))
         }
@@ -196,8 +198,8 @@ export function Entries() {
       )}
       {columns.some(({ value }) => value?.isWhole === false && !value.isPreview) && (
         <p class="quiet">
-          You cannot list the folders that all projects share, so undeclared entries that were added outside Plenum
-          since the last apply are not shown. Lookup finds them.
+          You do not have permission to list the folders that all projects share. Undeclared entries that were added
+          outside Plenum since the last apply are not shown. Use Lookup to find them.
         </p>
       )}
       {dialog === 'new' && <NewEntry places={writable} onClose={() => setDialog(undefined)} />}

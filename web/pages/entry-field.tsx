@@ -1,8 +1,8 @@
 /**
  * One row of an entry's form.
  *
- * Invariant: the input holds only a whole value or what was typed. Dots and a shortened host are its placeholder, so
- * they cannot be saved.
+ * The input only ever contains a complete value or what the user typed. Masking dots and a truncated host are shown as
+ * its placeholder, so they cannot be saved by accident.
  */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
@@ -42,7 +42,7 @@ export interface FormProps {
 
 interface RowProps extends FormProps {
   readonly row: FormRow
-  /** What the field is a part of, if it is not stored by itself. */
+  /** The value that contains this field (the URI or `extra`), if the field is not stored separately. */
   readonly partOf: string | undefined
 }
 
@@ -56,7 +56,7 @@ export function FieldRow(props: RowProps) {
   const stored: KnownValue | undefined =
     isRevealed && revealed.value !== undefined ? { value: revealed.value, certainty: 'read' } : known.get(name)
   const isSecret = isSet && !isWhole(known.get(name)) && (showsSettings || !mayBeSetting(entry, type, name))
-  // A variable is typed in plain sight, unless its name says that it is a secret.
+  // A variable is not masked while it is typed, unless its name suggests that it is a secret.
   const isMasked = row.isSecret || (isSecret && entry.kind === 'connection')
   const missing = isSecret ? DOTS : SUMMARIZED.includes(name) ? 'Not known' : 'Hidden'
   const secretActions = (
@@ -143,7 +143,7 @@ function EditableRow({ row, seen, stored, missing, isMasked, secretActions, edit
   const isJson = now?.isJson ?? row.isJson
   const put = (next: Edit | undefined) =>
     onEdits(new Map(next === undefined ? [...edits].filter(([one]) => one !== name) : [...edits, [name, next]]))
-  // A reported value may be wrong, so typing the same text is still a change.
+  // A reported value may differ from the stored one, so typing the same text still counts as a change.
   const write = (text: string) =>
     put(stored?.certainty !== 'reported' && text === (before?.text ?? '') ? undefined : { text, isJson })
   const generate = () => {
@@ -158,7 +158,7 @@ function EditableRow({ row, seen, stored, missing, isMasked, secretActions, edit
   const isCompound = entry.kind === 'connection' && (name === 'extra' || isUri([name]))
   const rule = entry.declared?.rotate
   const isRotated = edit && isSet && rule?.field === name && rule.by !== 'generate'
-  // An input would drop the line breaks of a pasted key.
+  // Use a textarea, because an input element would drop the line breaks of a pasted key.
   return (
     <div class={edit === undefined ? 'line' : 'line changed'}>
       <label class="label" for={id} title={name}>
@@ -239,7 +239,7 @@ function Source({ env, source }: { env: string; source: Reference | undefined })
   return source.kind === 'literal' ? 'From plenum.yaml' : 'Stored only in Vault'
 }
 
-/** A link, if the path is an entry that the person can see. */
+/** Shows a Vault path, as a link if it is an entry that the user can see. */
 function Origin({ env, path }: { env: string; path: string }) {
   const { value = [] } = useLoad(() => readCatalogs(env))
   const entry = declaredEntries(value).find((one) => one.path === path)

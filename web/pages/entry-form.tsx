@@ -1,4 +1,4 @@
-/** The form of an entry: its rows, and the dialog that adds one. */
+/** An entry's form: its field rows and the "Add a field" dialog. */
 import { useState } from 'preact/hooks'
 import { formOf } from '../../src/airflow/connection-types.ts'
 import { joinFieldPath } from '../../src/hub/field-path.ts'

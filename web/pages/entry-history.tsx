@@ -15,7 +15,7 @@ export function EntryHistory({ history, onRestore }: HistoryProps) {
   const { versions } = history
   const linked = Number(parameter('version'))
   const events = versions.flatMap((version, index) => [
-    // Deleting an older version changes nothing for the entry's readers.
+    // Omit a deletion that happened after a newer version was written, because it did not affect clients.
     ...(version.deletion && version.deletion.at <= (versions[index - 1]?.at ?? Number.POSITIVE_INFINITY)
       ? [<Deletion key={-version.number} number={version.number} {...version.deletion} />]
       : []),
@@ -31,7 +31,7 @@ export function EntryHistory({ history, onRestore }: HistoryProps) {
       <Folded items={events} isOpen={linked > 0} />
       {versions.some((version) => (version.origin ?? version).reported === undefined) && (
         <small>
-          A version without a record was written outside Plenum or by an older release. Vault’s audit log has the
+          Versions marked “no record” were written outside Plenum or by an older release. See Vault’s audit log for
           details.
         </small>
       )}

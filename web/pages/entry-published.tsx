@@ -1,4 +1,7 @@
-/** What `plenum apply` has published about an entry: the DAGs that use it, and its rotation. Both show their age. */
+/**
+ * Shows the information that `plenum apply` published about an entry (the DAGs that use it and its rotation status),
+ * and how old it is.
+ */
 import { groupBy } from '../../src/base/collections/groups.ts'
 import { plural } from '../../src/base/text/plural.ts'
 import type { IndexedRotation, IndexedUse } from '../../src/hub/entry-index.ts'
@@ -26,7 +29,7 @@ export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
         <p class="quiet">
           Not known.{' '}
           {indexed?.usesAt === null ? (
-            'No apply has found DAG code in the hub’s folder.'
+            'plenum apply has not found any DAG code in the hub’s folder.'
           ) : (
             <>
               The next <code>{applyCommand(env)}</code> scans the DAG code for this entry.
@@ -60,7 +63,7 @@ export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
       )}
       {indexed.row?.useTotals && (
         <p class="quiet">
-          This list is cut short. <code>plenum uses</code> shows all {indexed.row.useTotals.uses} uses.
+          This list is truncated. <code>plenum uses</code> shows all {indexed.row.useTotals.uses} uses.
         </p>
       )}
       {caveats.length > 0 && <p class="quiet">{caveats.join(' ')}</p>}
@@ -83,7 +86,7 @@ export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
   )
 }
 
-/** `dags/load.py:5, 9` for each file. */
+/** Formats uses as one string per file, such as `dags/load.py:5, 9`. */
 function placesText(uses: readonly IndexedUse[]): string[] {
   return Array.from(
     groupBy(uses, ({ file }) => file),
@@ -99,11 +102,11 @@ const METHODS = {
   mysql: 'in MySQL',
   generate: 'generated',
   command: 'by a command',
-  hand: 'by hand',
+  hand: 'manually',
 } as const
 
 const LOGINS: Readonly<Record<LoginState, readonly [text: string, tone?: string]>> = {
-  works: ['Accepted at its last test'],
+  works: ['Passed its last test'],
   expiring: ['Expires before the next rotation', 'warn'],
   stale: ['Rejected by the provider', 'bad'],
   untested: ['Not tested since the last change', 'warn'],
@@ -115,13 +118,14 @@ export function Rotation({ seen, indexed }: PublishedProps) {
   const row = indexed?.row
   const rule = entry.declared?.rotate ?? row?.rotation
   if (rule === undefined) {
-    // The catalogs of releases that published no index may lack the rules.
+    // Older releases published no index, and their catalogs may not include rotation rules.
     const text = isDecided(entry) && indexed === undefined ? 'Not known until the next apply' : 'No rule'
     return <Section title="Rotation" aside={<span class="quiet">{text}</span>} />
   }
   const state = row?.rotation?.state
   const login = loginOf(seen, rule, indexed)
-  // The login has its own line, from the metadata, which is newer than the index.
+  // Ignore the login state in the index. The login is shown on its own line, using the entry's metadata, which is more
+  // recent.
   const next = nextRotation(
     row && { ...row, rotation: { ...rule, state: state && { ...state, login: null } } },
     history,
@@ -169,7 +173,7 @@ export function Rotation({ seen, indexed }: PublishedProps) {
           text={`plenum rotate ${name}${needsCheck ? ` --check${rule.by === 'hand' ? ' --tested' : ''}` : ''} -e ${env}`}
         />
       )}
-      {needsCheck && rule.by === 'hand' && <small>Run it after you have tested the value yourself.</small>}
+      {needsCheck && rule.by === 'hand' && <small>Test the value yourself before you run this command.</small>}
       {!status && (
         <small>
           {state ? (
@@ -178,7 +182,7 @@ export function Rotation({ seen, indexed }: PublishedProps) {
               {isChanged && '. The entry has changed since, so the dates may be out of date.'}
             </>
           ) : (
-            'No rotation state is published yet.'
+            'The rotation status has not been published yet.'
           )}
         </small>
       )}
@@ -190,7 +194,7 @@ function loginOf({ history }: Seen, { by }: IndexedRotation, indexed: Indexed | 
   if (by === 'generate' || history?.state !== 'there') return undefined
   const mark = readLoginMark(history.marks)
   if (mark) return mark.version === history.number ? mark.state : 'untested'
-  // Earlier releases wrote no mark.
+  // Earlier releases did not write the login mark, so fall back to the index.
   const published = indexed?.row?.rotation?.state?.login ?? undefined
   return published && (indexedVersion(indexed?.row, history) ? published : 'untested')
 }

@@ -1,4 +1,7 @@
-/** A lost race: the other person's changes beside the own, field by field. Only what both have changed needs a choice. */
+/**
+ * Resolves an edit conflict. Shows the other user's changes next to this user's, and asks for a choice only where both
+ * changed the same field.
+ */
 import { useState } from 'preact/hooks'
 import { RENAMED_FROM } from '../../src/hub/marks.ts'
 import { entryAddress } from '../address.ts'
@@ -15,7 +18,7 @@ import { timeText } from '../words.ts'
 
 export interface Race {
   readonly now: Seen
-  /** Undefined if the two versions cannot be read. */
+  /** The other user's changes. Undefined if the two versions cannot be read. */
   readonly theirs: Changes | undefined
   readonly renamedTo?: Entry | undefined
 }
@@ -30,7 +33,10 @@ export async function readRace(before: Seen, mayRead: boolean): Promise<Race> {
   return { now, theirs: both && changesBetween(...both) }
 }
 
-/** A rename marks only the new entry. */
+/**
+ * Finds the entry that a deleted entry was renamed to. This needs a search, because a rename is recorded only on the
+ * new entry.
+ */
 async function findRenamed({ env, entry, history }: Seen): Promise<Entry | undefined> {
   if ((history?.deletion?.reported?.via ?? 'rename') !== 'rename') return undefined
   forgetCatalogs(env)

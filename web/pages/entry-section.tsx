@@ -1,4 +1,4 @@
-/** The building blocks of the sections beside an entry's form. */
+/** Shared components for the sections next to an entry's form. */
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { type Around, Button } from '../parts/controls.tsx'
@@ -19,7 +19,7 @@ export function Section({ title, aside, children }: Around & { title: string; as
   )
 }
 
-/** `items` are `li` elements. */
+/** A list that shows only its first few items until it is expanded. `items` must be `li` elements. */
 export function Folded({ items, isOpen = false }: { items: readonly ComponentChildren[]; isOpen?: boolean }) {
   const [showsAll, setShowsAll] = useState(isOpen)
   const isLong = items.length > FOLDED_LENGTH + 1

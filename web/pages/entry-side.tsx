@@ -1,4 +1,7 @@
-/** Beside the form: whether the entry works, who uses it, its rotation and history, and other environments. */
+/**
+ * The sidebar of an entry's form: whether Airflow can use the entry, its DAGs, rotation and history, and its state in
+ * other environments.
+ */
 import { useState } from 'preact/hooks'
 import { addressOf, entryAddress, parameter, setParameter } from '../address.ts'
 import { editedIn, isDecided } from '../model/entry.ts'
@@ -35,7 +38,7 @@ interface SideProps {
 export function EntrySide(props: SideProps) {
   const { seen, indexed, mayRead, mayWrite, prepare } = props
   const { entry, history } = seen
-  // Only the owner's index has the DAGs and the rotation of a shared entry.
+  // For a shared entry, only the owner's index has the DAG usage and rotation status.
   const isOwn = entry.sharedBy === undefined
   const restore = (number: number) => {
     setParameter('version', String(number))

@@ -1,8 +1,8 @@
 /**
- * Entry: one connection, variable or secret in one environment.
+ * The Entry screen: one connection, variable or service secret in one environment.
  *
- * Invariant: what is typed follows the version that the form shows. That version changes only after a write from here,
- * or when the person has seen a lost race.
+ * Edits are always based on the version that the form shows. That version changes only after a write from this screen,
+ * or after the user has seen an edit conflict.
  */
 import { useState } from 'preact/hooks'
 import type { JsonObject } from '../../src/airflow/connection.ts'
@@ -124,7 +124,8 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
           : [],
       ),
     )
-    // Not from plenum.yaml: what is recorded here stops `plenum apply` from looking at the value itself.
+    // Do not take the summary from plenum.yaml: once a summary is recorded, `plenum apply` no longer checks the value
+    // itself.
     const before = (base === seen ? reading?.summary : undefined) ?? indexedVersion(row, base.history)?.connection
     if (patch.size > 0) setReview({ write: patching({ ...base, summary: before }, patch), isOfForm: true })
   }
@@ -288,7 +289,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
             <p class="quiet">
               {isThere
                 ? 'To change a field that plenum.yaml sets, edit its source and run'
-                : 'It is declared in plenum.yaml. To write it, run'}{' '}
+                : 'This entry is declared in plenum.yaml. To write it to Vault, run'}{' '}
               <Command text={applyCommand(env)} />
             </p>
           )}

@@ -1,4 +1,7 @@
-/** Warns before sessions expire, and asks for a new sign-in in a dialog, so that a form below keeps what was typed. */
+/**
+ * Warns before sessions expire. The user signs in again in a dialog, so that the form behind it keeps its unsaved
+ * input.
+ */
 import { useState } from 'preact/hooks'
 import { mayLeave } from '../address.ts'
 import { Button } from '../parts/controls.tsx'
@@ -9,7 +12,10 @@ import { sessions } from '../vault/session.ts'
 import { MINUTE } from '../words.ts'
 import { SignInCommand, SignInForm } from './sign-in.tsx'
 
-/** Sessions from one link expire together, so there is one notice and one dialog at a time, for `current` first. */
+/**
+ * Shows one notice or dialog at a time, starting with the `current` environment, because sessions from the same link
+ * expire together.
+ */
 export function Expiry({ current, onSignOut }: { current: string; onSignOut: (environments: string[]) => void }) {
   const now = useNow(5000)
   const [renewing, setRenewing] = useState<string>()

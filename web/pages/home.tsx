@@ -1,4 +1,7 @@
-/** `/ui/`: opens the overview if something needs attention, and the list otherwise. It shows nothing until it knows. */
+/**
+ * The `/ui/` route: redirects to the overview if something needs attention, and to the entry list otherwise. Shows no
+ * content until it has decided.
+ */
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { replace } from '../address.ts'
 import { useWindowEvent } from '../parts/hooks.ts'
@@ -11,9 +14,12 @@ import { checkStatus, hasProblems, readPublishedStatus } from '../vault/status.t
 import { rowsOf } from './entries-rows.ts'
 import { findGaps, findIssues, troubledBy } from './overview-findings.ts'
 
-/** How long the list waits for the other checks, once it has an environment to show. */
+/** How long to wait for the remaining checks after the first environment has loaded, before opening the entry list. */
 const GRACE_MS = 600
-/** The live status costs a request for each entry, which would slow down the list of a larger hub. */
+/**
+ * The largest hub that gets a live status check. The check sends one request per entry, which would slow down the entry
+ * list.
+ */
 const MAX_LIVE_ENTRIES = 500
 
 export function Home() {
@@ -26,7 +32,7 @@ export function Home() {
       if (isOpen) replace(address)
       isOpen = false
     }
-    // Links from before the overview, such as `/ui/?find=…`.
+    // Support links from releases that had no overview, such as `/ui/?find=…`.
     if (location.search !== '') queueMicrotask(() => open(`/ui/entries${location.search}`))
     else {
       const onLoaded = () => void setTimeout(() => open('/ui/entries'), GRACE_MS)
@@ -54,12 +60,16 @@ async function needsAttention(env: string, onLoaded: () => void, signal: AbortSi
     const isLive = isLocal && rows.length <= MAX_LIVE_ENTRIES
     return hasProblems(await (isLive ? checkStatus(env, 'live', signal) : readPublishedStatus(env)))
   } catch (error) {
-    // The overview makes the same requests, and shows their failure. A missing role is no fault of the hub.
+    // Open the overview, which repeats these requests and shows the error. A missing role or an expired session is not
+    // a problem with the hub.
     return !isRefusal(error, 'denied', 'ended')
   }
 }
 
-/** Has a dot if a check found something after the list had opened, until the overview is visited. */
+/**
+ * The header link to the overview. If a check finds a problem after the entry list has opened, the link shows a dot
+ * until the overview is visited.
+ */
 export function OverviewLink({ isCurrent }: { isCurrent: boolean }) {
   const [hasNews, setNews] = useState(false)
   useWindowEvent('attention', () => setNews(!isCurrent))

@@ -1,4 +1,7 @@
-/** Lookup: Airflow's error, the reason, the fix, and then each step. Only its button reads a value, and none is shown. */
+/**
+ * The Lookup screen: shows Airflow's error, its cause, the fix and each step of the lookup. A value is read only when
+ * the user clicks the button, and is never shown.
+ */
 import { useState } from 'preact/hooks'
 import { fieldMeant } from '../../src/airflow/field-synonyms.ts'
 import { nearIds } from '../../src/airflow/near-ids.ts'
@@ -48,7 +51,7 @@ export function LookupPage(asked: Asked) {
     <>
       <div>
         <h1>Lookup</h1>
-        <p class="quiet">Check whether Airflow can get a connection or variable, and why not.</p>
+        <p class="quiet">Check whether Airflow can read a connection or variable, and if not, why.</p>
       </div>
       <Form look={asked.id === '' ? 'tools first' : 'tools'} onSubmit={submit}>
         <Choice<ObjectKind>
@@ -97,7 +100,10 @@ const MAX_EXAMPLES = 6
 
 const STAGES = [
   ['Log in as Airflow', 'Whether Vault accepts the role that Airflow uses.'],
-  ['Read from Vault', 'Whether the entry is at the path that Airflow requests, and its policy allows that.'],
+  [
+    'Read from Vault',
+    'Whether the entry exists at the path that Airflow requests, and Airflow’s policy allows reading it.',
+  ],
   ['Check the format', 'Whether your provider version can use the stored fields.'],
 ] as const
 
@@ -106,8 +112,8 @@ function Introduction({ env, kind, catalogs = [] }: Asked & { catalogs: readonly
   return (
     <div class="lookup stack">
       <div class="verdict">
-        <h2>Why does a DAG not get its {kind}?</h2>
-        <p class="quiet">Enter the id exactly as the DAG has it. No value is shown.</p>
+        <h2>Why can’t a DAG find its {kind}?</h2>
+        <p class="quiet">Enter the id exactly as it appears in the DAG. No value is shown.</p>
         {ids.length > 0 && (
           <p class="tools">
             <span class="quiet">For example:</span>
@@ -144,8 +150,8 @@ function Answer(asked: Asked & { mayRead: boolean }) {
         <Pending of={loaded} />
         {isRefusal(loaded.error, 'away') && (
           <p>
-            If Vault is unavailable to Airflow too, it falls back to its environment and its database, which may have an
-            old value.
+            If Airflow cannot reach Vault either, it falls back to its environment variables and its database, which may
+            contain an old value.
           </p>
         )}
       </>
@@ -163,7 +169,7 @@ function Answer(asked: Asked & { mayRead: boolean }) {
   const { reason, fix } = explain(asked, found, mayWrite && ((make) => run(async () => setWrite(await make()))))
   const later = {
     state: 'unknown',
-    text: isUsable ? 'Not used, because Vault has it.' : 'Airflow tries this next. Not checked here.',
+    text: isUsable ? 'Not used, because the entry was found in Vault.' : 'Airflow tries this next. Not checked here.',
   } as const
   const steps: LookupStep[] = [
     ...found.steps,
@@ -185,7 +191,7 @@ function Answer(asked: Asked & { mayRead: boolean }) {
             <code>{message}</code>
           ) : (
             <>
-              {!isUsable ? 'You have no access to' : issue ? 'Airflow may get the wrong value of' : 'Airflow gets'}{' '}
+              {!isUsable ? 'You have no access to' : issue ? 'Airflow may get the wrong value of' : 'Airflow can read'}{' '}
               <code>{id}</code>
             </>
           )}
@@ -237,7 +243,7 @@ function explain(
   const apply = <Command text={applyCommand(asked.env)} />
   if (outcome.is === 'locked-out')
     return {
-      reason: 'Vault rejected a login with Airflow’s role from here.',
+      reason: 'Vault rejected a test login with Airflow’s role from this machine.',
       fix: <Command text={`plenum verify -e ${asked.env}`} />,
     }
   if (outcome.is === 'forbidden')
@@ -245,8 +251,8 @@ function explain(
   if (outcome.is === 'found') {
     const shared = seen?.entry.sharedBy === undefined ? '' : ` ${seen.entry.sharedBy} shares it with ${asker.project}.`
     if (outcome.loss === undefined)
-      return { reason: `It reads version ${outcome.version} from Vault in ${asked.env}.${shared}` }
-    const reason = `It is in Vault, but ${outcome.loss}.`
+      return { reason: `Airflow reads version ${outcome.version} from Vault in ${asked.env}.${shared}` }
+    const reason = `The entry is in Vault, but ${outcome.loss}.`
     if (seen && isDecided(seen.entry))
       return { reason, fix: <Command text={`${applyCommand(asked.env)} --overwrite`} /> }
     const names = seen && misnamed(seen)
@@ -272,20 +278,20 @@ function explain(
   if (seen?.history?.state === 'there') {
     const { catalog, declared } = seen.entry
     if (declared?.sharedWith === 'all' || declared?.sharedWith?.includes(asker.project))
-      return { reason: `It is shared with ${asker.project}, but no copy for that team was found.`, fix: apply }
+      return { reason: `The entry is shared with ${asker.project}, but no copy for that team was found.`, fix: apply }
     return {
-      reason: `It belongs to ${catalog?.project}, which does not share it with ${asker.project}. Its declaration needs:`,
+      reason: `The entry belongs to ${catalog?.project} and is not shared with ${asker.project}. To share it, add this to its declaration:`,
       fix: <Command text={`share_with: [${asker.project}]`} />,
     }
   }
   if (seen?.entry.declared)
     return {
-      reason: `It is declared, but has no value in ${asked.env}.`,
+      reason: `The entry is declared, but has no value in ${asked.env}.`,
       fix: isDecided(seen.entry) && apply,
     }
   const reason =
     outcome.is === 'unseen'
-      ? 'It is not in any project that you can access. Another project may have it.'
+      ? 'The entry is not in any project that you can access. It may be in another project.'
       : 'Vault has no entry with this id.'
   const [near] = nearIds(asked.id, others)
   if (near === undefined) return { reason }

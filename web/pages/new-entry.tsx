@@ -1,4 +1,7 @@
-/** New entry: asks for its kind, place and name. The entry's own form follows, and nothing is written before its review. */
+/**
+ * The "New entry" dialog: asks for the kind, environment, project and name, then opens the entry's form. Nothing is
+ * written until the user has reviewed it.
+ */
 import { useId, useState } from 'preact/hooks'
 import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES } from '../../src/airflow/connection-types.ts'
 import { entryAddress, go } from '../address.ts'
@@ -27,7 +30,10 @@ import { sharedIdErrors } from '../vault/surroundings.ts'
 
 let draft: Edits | undefined
 
-/** What the dialog leaves for the next screen. It is passed in memory, because an address must never have a value. */
+/**
+ * Returns and clears the draft that the dialog left for the entry screen. It is passed in memory, because a URL must
+ * never contain a value.
+ */
 export function takeDraft(): Edits {
   const taken = draft
   draft = undefined
@@ -62,7 +68,8 @@ export function NewEntry({ places, onClose }: { places: Places; onClose: () => v
     const problem = nameProblem(kind, name.trim())
     if (problem !== undefined) throw new Error(problem)
     const connType = type === CUSTOM ? customType.trim() : type
-    if (isFromFields && !/^[\w.+-]+$/.test(connType)) throw new Error('A connection type is one word, such as my_api.')
+    if (isFromFields && !/^[\w.+-]+$/.test(connType))
+      throw new Error('The connection type must be a single word, such as my_api.')
     const data = kind !== 'connection' ? {} : isFromFields ? { conn_type: connType } : connectionFrom(fresh.id, text)
     const entry = findDeclared([catalog], kind, fresh.id) ?? findDeclared(catalogs, kind, fresh.id) ?? fresh
     if (isElsewhere(entry, catalog)) throw new Error(declaredElsewhere(entry))
@@ -90,7 +97,7 @@ export function NewEntry({ places, onClose }: { places: Places; onClose: () => v
           label="Name"
           value={name}
           onChange={setName}
-          hint={`${NAME_HINTS[kind]}${kind !== 'secret' && catalog.newIds ? ` With a role in this project only, start it with ${catalog.newIds}` : ''}`}
+          hint={`${NAME_HINTS[kind]}${kind !== 'secret' && catalog.newIds ? ` If your role covers only this project, the name must start with ${catalog.newIds}` : ''}`}
         />
         {isFromFields && (
           <div class={type === CUSTOM ? 'pair' : undefined}>

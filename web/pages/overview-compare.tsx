@@ -1,4 +1,4 @@
-/** Compares the secrets of all environments, on request. */
+/** The overview panel that compares secrets across environments when the user clicks its button. */
 import { useEffect, useState } from 'preact/hooks'
 import { groupBy } from '../../src/base/collections/groups.ts'
 import { abridged, plural } from '../../src/base/text/plural.ts'
@@ -17,18 +17,18 @@ interface Running {
 interface Finished {
   readonly comparison: Comparison
   readonly compared: readonly string[]
-  /** What had no list of entries to compare. */
+  /** Environments and folders that were not compared because their entries could not be listed. */
   readonly skipped: readonly string[]
 }
 
-/** `columns` has every environment of the hub. */
+/** The "Compare environments" panel. `columns` must include every environment of the hub. */
 export function Compare({ rows, columns }: { rows: readonly Row[]; columns: readonly Column[] }) {
   const [running, setRunning] = useState<Running>()
   const [done, setDone] = useState(0)
   const [outcome, setOutcome] = useState<Finished | { error: unknown } | 'cancelled'>()
   useEffect(() => () => running?.stop.abort(), [running])
   const compared = columns.flatMap(({ env, value }) => (value ? env : []))
-  // The index may be behind, so only what was just seen to have no value is left out.
+  // The index may be out of date, so skip an entry only if a live check found that it has no value.
   const wanted = rows.map(({ items }) =>
     items.filter((item) => !isKnown(item) || item.asOf !== undefined || item.history?.state === 'there'),
   )
@@ -37,7 +37,11 @@ export function Compare({ rows, columns }: { rows: readonly Row[]; columns: read
   const start = () => {
     const stop = new AbortController()
     const skipped = columns.flatMap(({ env, value }) =>
-      value === undefined ? env : value.isWhole ? [] : `undeclared entries in folders of ${env} that you may not list`,
+      value === undefined
+        ? env
+        : value.isWhole
+          ? []
+          : `undeclared entries in ${env}, in folders that you do not have permission to list`,
     )
     const finish = (result: NonNullable<typeof outcome>) => {
       if (stop.signal.aborted) return
@@ -61,10 +65,10 @@ export function Compare({ rows, columns }: { rows: readonly Row[]; columns: read
   return (
     <Panel title="Compare environments">
       <p class="quiet">
-        Finds secrets that two environments share, and entries whose fields differ.{' '}
+        Finds secrets that are reused across environments, and entries whose fields differ.{' '}
         {compared.length < 2
-          ? 'It needs two environments that you are signed in to.'
-          : `It reads ${plural(total, 'value')} with your login, and the audit log records each read. No value is shown or kept.`}
+          ? 'Sign in to at least two environments to compare them.'
+          : `This reads ${plural(total, 'value')} with your login, and the audit log records each read. No value is shown or stored.`}
       </p>
       {compared.length > 1 && (
         <div class="tools">

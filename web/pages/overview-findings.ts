@@ -1,4 +1,4 @@
-/** What the overview finds in the inventories of the environments. Pure. */
+/** Finds the overview's issues and missing entries in the environments' inventories. Pure. */
 import type { Attention, Entry } from '../model/entry.ts'
 import type { Inventory, Item } from '../vault/inventory.ts'
 import { type Column, isKnown, issuesOf, type Row } from './entries-rows.ts'
@@ -8,7 +8,10 @@ export interface Issue extends Pick<Attention, 'tone' | 'text'>, Pick<Item, 'env
 export interface Gap {
   readonly env: string
   readonly entry: Entry
-  /** `left-out`: only other environments declare it. `undeclared`: none does. Neither need be a mistake. */
+  /**
+   * `left-out`: only other environments declare the entry. `undeclared`: no environment declares it. Both may be
+   * intentional.
+   */
   readonly reason: 'missing' | 'deleted' | 'left-out' | 'undeclared'
 }
 
@@ -16,7 +19,7 @@ function hasValue(item: Item): boolean {
   return isKnown(item) && item.history?.state === 'there'
 }
 
-/** The worst first. A declared entry without a value is a gap instead. */
+/** Returns all issues, most severe first. A declared entry without a value is reported by `findGaps` instead. */
 export function findIssues(rows: readonly Row[]): Issue[] {
   return rows
     .flatMap((row) =>
@@ -33,7 +36,10 @@ export function isRequired({ reason }: Gap): boolean {
   return reason === 'missing' || reason === 'deleted'
 }
 
-/** One list for each entry that an environment lacks. Those that are declared there come first. */
+/**
+ * Returns one list of gaps for each entry that is missing from some environment. Entries that are declared where they
+ * are missing come first.
+ */
 export function findGaps(rows: readonly Row[], columns: readonly Column[]): Gap[][] {
   return rows
     .map((row) => columns.flatMap(({ env, value }) => (value && gapOf(row, env, value)) ?? []))
@@ -47,7 +53,7 @@ function gapOf({ entry, items }: Row, env: string, inventory: Inventory): Gap | 
   if (item !== undefined && (!isKnown(item) || hasValue(item))) return undefined
   if (item?.entry.declared) return { env, entry: item.entry, reason: item.history ? 'deleted' : 'missing' }
   if (!items.some(hasValue)) return undefined
-  // Somebody who cannot see the project there cannot tell that the entry is missing.
+  // If the user cannot see the project in this environment, there is no way to tell whether the entry is missing.
   const project = entry.catalog?.project
   const isVisible = project === undefined || inventory.catalogs.some((one) => one.project === project)
   if (!isVisible) return undefined
@@ -55,7 +61,7 @@ function gapOf({ entry, items }: Row, env: string, inventory: Inventory): Gap | 
   return item !== undefined || inventory.isWhole ? { env, entry, reason: 'undeclared' } : undefined
 }
 
-/** The environments in which an entry has an issue, or is declared and has no value. */
+/** Returns the environments in which an entry has an issue, or is declared but has no value. */
 export function troubledBy(issues: readonly Issue[], gaps: readonly (readonly Gap[])[]): Set<string> {
   return new Set([...issues, ...gaps.flat().filter(isRequired)].map(({ env }) => env))
 }

@@ -23,7 +23,7 @@ export function Panel({ title, count, children }: Around & { title: string; coun
   )
 }
 
-/** Shows the first few, and more on request. */
+/** A list that shows its first few items, with a "Show more" button for the rest. */
 export function Lines<One>({ of: all, line }: { of: readonly One[]; line: (one: One) => ComponentChildren }) {
   const [shown, setShown] = useState(PAGE)
   if (all.length === 0) return null
@@ -66,7 +66,7 @@ export function issueLine({ env, entry, tone, text }: Issue) {
 const REASONS = {
   missing: 'Declared, but missing in',
   deleted: 'Declared, but deleted in',
-  'left-out': 'Left out or not applied yet in',
+  'left-out': 'Excluded or not yet applied in',
   undeclared: 'Not declared, and missing in',
 } as const
 

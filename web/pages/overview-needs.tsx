@@ -1,4 +1,4 @@
-/** The ids that DAG code needs and that have no value in Vault. */
+/** Finds and shows the ids that DAG code needs but that have no value in Vault. */
 import { plural } from '../../src/base/text/plural.ts'
 import { type IndexedNeed, WHOLE_HUB } from '../../src/hub/entry-index.ts'
 import { addressOf, FOLDERS } from '../address.ts'
@@ -11,12 +11,15 @@ import { type Column, isKnown } from './entries-rows.ts'
 interface Need extends IndexedNeed {
   readonly env: string
   readonly usesAt: number
-  /** Known if it had an entry. */
+  /** The id's project. Known only if the id once had an entry. */
   readonly project: string | undefined
   readonly isDeleted: boolean
 }
 
-/** What the last apply found missing, and what was deleted or renamed since. Declared entries are reported as gaps. */
+/**
+ * Returns the needed ids that were missing at the last apply, or have been deleted or renamed since. Declared entries
+ * are reported by `findGaps` instead.
+ */
 export function findNeeds(columns: readonly Column[]): Need[] {
   return columns.flatMap(({ env, value }) => (value ? needsIn(env, value) : []))
 }
@@ -64,11 +67,11 @@ export function needLine(need: Need) {
   )
 }
 
-/** Why `findNeeds` may lack something. Undefined if there is no reason. */
+/** Describes what `findNeeds` could not check, or returns undefined if it checked everything. */
 export function uncheckedNeeds(env: string, { indexes }: Inventory): string | undefined {
   const index = indexes.get(WHOLE_HUB)?.index
   const all = 'whether every id that DAGs need exists.'
-  if (index === undefined) return `${all} That needs a role on the whole hub.`
+  if (index === undefined) return `${all} This check requires a role on the whole hub.`
   if (typeof index === 'string' || index.missing === undefined)
     return `${all} Run ${applyCommand(env)} for the whole hub, in a folder with the DAG code.`
   const { missing, unreadFiles = 0 } = index
@@ -77,7 +80,7 @@ export function uncheckedNeeds(env: string, { indexes }: Inventory): string | un
   const parts = [
     lookups > 0 && `${plural(lookups, 'lookup')} in DAG code whose id is only known at run time`,
     unreadFiles > 0 && `${plural(unreadFiles, 'file')} of DAG code that could not be parsed`,
-    more > 0 && `${plural(more, 'more id')} that DAGs need and Vault lacked`,
+    more > 0 && `${plural(more, 'more id')} needed by DAGs but not found in Vault`,
   ].filter(Boolean)
-  return parts.length > 0 ? `${parts.join('; ')}. plenum uses lists them.` : undefined
+  return parts.length > 0 ? `${parts.join('; ')}. Run plenum uses to list them.` : undefined
 }

@@ -1,4 +1,7 @@
-/** What `plenum status` says about one environment. A section that is old or was not checked never looks ok. */
+/**
+ * Shows the `plenum status` result for one environment. A section that is out of date or was not checked is never shown
+ * as OK.
+ */
 import { useEffect, useState } from 'preact/hooks'
 import { plural } from '../../src/base/text/plural.ts'
 import type { DatedSection, SectionName, StatusFinding } from '../../src/hub/status-format.ts'
@@ -10,9 +13,9 @@ import { sessions } from '../vault/session.ts'
 import { checkStatus, readPublishedStatus, type Status } from '../vault/status.ts'
 import { agoText, DAY, MINUTE, timeText } from '../words.ts'
 
-/** After this, what was in order no longer counts as checked. */
+/** A passing result that is older than this is shown as not checked. */
 const MAX_AGE = DAY
-/** More than this are folded, so that the lists below the cards stay in view. */
+/** A section with more findings than this is collapsed, so that the lists below the cards stay visible. */
 const MAX_FINDINGS = 2
 
 const TITLES: Readonly<Record<SectionName, string>> = {
@@ -35,11 +38,14 @@ const MARKS = {
 
 export interface StatusLoad extends Loaded<Status | undefined> {
   readonly isBusy: boolean
-  /** Runs the check that reads values. */
+  /** Runs the full check, which also reads values. */
   readonly checkFully: () => void
 }
 
-/** `round` repeats the check. Values are read only once for each press of the button. */
+/**
+ * Loads an environment's status, and reloads it when `round` changes. Values are read only once per call of
+ * `checkFully`.
+ */
 export function useStatus(env: string, round: number): StatusLoad {
   const token = sessions.get(env)?.token
   const [run] = useState({ source: 'live' as 'live' | 'full', isBusy: false, stop: new AbortController() })
@@ -61,7 +67,7 @@ export function useStatus(env: string, round: number): StatusLoad {
     Object.assign(run, { source: 'full', isBusy: true })
     reload()
   }
-  // After a failure the earlier result is no longer the current one.
+  // After a failure, hide the previous result because it is no longer current.
   return { value: error === undefined ? value : undefined, error, isBusy: run.isBusy, checkFully }
 }
 
@@ -102,7 +108,7 @@ export function StatusCard({ env, status }: { env: string; status: StatusLoad })
           )}
           {!isLive && (
             <p>
-              <small>For the current state, and for drift:</small> <Command text={`plenum status -e ${env}`} />
+              <small>To see the current status and any drift, run</small> <Command text={`plenum status -e ${env}`} />
             </p>
           )}
         </>
@@ -120,7 +126,7 @@ function Section({
   now,
   showsAge,
 }: DatedSection & { now: number; showsAge: boolean }) {
-  // A time in the future says nothing about the age.
+  // Treat a timestamp in the future as out of date, because the real age is unknown.
   const isOld = now - at > MAX_AGE || at - now > 5 * MINUTE
   const problems = findings.filter((one) => one.state === 'problem').length
   return (

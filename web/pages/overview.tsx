@@ -1,4 +1,7 @@
-/** The overview: what needs attention in the environments that the person is signed in to, and what was not checked. */
+/**
+ * The Overview screen: shows problems in the environments that the user is signed in to, and lists what could not be
+ * checked.
+ */
 import { useMemo, useState } from 'preact/hooks'
 import { plural } from '../../src/base/text/plural.ts'
 import { recentChanges } from '../model/changes.ts'
@@ -31,7 +34,7 @@ export function Overview() {
     for (const env of ENVIRONMENTS) forgetCatalogs(env)
     nextRound()
   })
-  // Each environment loads by itself, so that a slow one does not hold up the others.
+  // Load each environment separately, so that a slow one does not delay the others.
   const all = ENVIRONMENTS.map((env) => {
     const load = async () => (sessions.has(env) ? readInventory(env) : undefined)
     const { value, error, reload } = useLoad(load, [sessions.get(env)?.token, round])
@@ -90,7 +93,7 @@ export function Overview() {
               : unconfirmed.length > 0
                 ? ['quiet', `No problems found as of ${agoText(now - oldestOf(unconfirmed))}`]
                 : ['good', 'No problems found in what was checked']
-  // The banner above the cards has the reason.
+  // An environment that failed to load gets no card. The banner above the cards shows its error.
   const cards = columns.filter(({ error, status }) => error === undefined || status.value !== undefined)
   return (
     <div class="overview">
@@ -131,7 +134,7 @@ export function Overview() {
         ))}
       </div>
       {isUnread ? (
-        <p class="quiet">No entry was checked.</p>
+        <p class="quiet">No entries were checked.</p>
       ) : (
         <div class="halves">
           <div>
@@ -142,11 +145,11 @@ export function Overview() {
                   {plural(missing.length, 'declared entry is', 'declared entries are')} missing: see below.
                 </p>
               ) : (
-                issues.length === 0 && none('No entry has an issue.')
+                issues.length === 0 && none('No issues found.')
               )}
             </Panel>
             <Panel title="Missing entries" count={gaps.length + needs.length}>
-              {gaps.length + needs.length === 0 && none('No entry is missing.', lacksNeeds)}
+              {gaps.length + needs.length === 0 && none('No missing entries.', lacksNeeds)}
               <Lines
                 of={[...missing, ...needs, ...gaps.slice(missing.length)]}
                 line={(one) => (Array.isArray(one) ? gapLine(one) : needLine(one))}
@@ -175,8 +178,8 @@ export function Overview() {
                   ),
                 )}
                 <li>
-                  Whether connections work, and whether Airflow can read them. <code>plenum test --all</code> and{' '}
-                  <code>plenum verify</code> check that.
+                  Whether connections work, and whether Airflow can read them. Run <code>plenum test --all</code> and{' '}
+                  <code>plenum verify</code> to check.
                 </li>
               </ul>
             </Panel>
@@ -209,15 +212,15 @@ function Unchecked({ env, inventory, items, unconfirmed }: UncheckedProps) {
           {oldest > 0
             ? `, last seen ${agoText(Date.now() - oldest)}. Later changes outside Plenum are not shown.`
             : '.'}{' '}
-          Refresh checks them now.
+          Click Refresh to check now.
         </li>
       )}
       {denied.length > 0 && (
         <li>
-          {env}: {entryCount(denied.length)} that you may not see.
+          {env}: {entryCount(denied.length)} that you do not have permission to see.
         </li>
       )}
-      {inventory.isAsApplied && <li>{env}: what was added to plenum.yaml or removed from it since its last apply.</li>}
+      {inventory.isAsApplied && <li>{env}: entries added to or removed from plenum.yaml since the last apply.</li>}
       {ofDags && (
         <li>
           {env}: {ofDags}

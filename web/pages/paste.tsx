@@ -1,4 +1,4 @@
-/** Paste .env: each line says what it becomes, before anything is written. */
+/** The "Paste .env" dialog: previews how each line will be imported before anything is written. */
 import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { fieldsOf } from '../model/fields.ts'

@@ -1,4 +1,4 @@
-/** One change of access: the form, the review of its steps, and what came of them. */
+/** The dialog for one access change: its form, the review of its steps, and the result. */
 import { useState } from 'preact/hooks'
 import { CommandError } from '../../src/base/findings/failure.ts'
 import { isLoopbackHost } from '../../src/base/text/loopback.ts'
@@ -28,7 +28,7 @@ type Stage =
   | { readonly name: 'review'; readonly plan: PeoplePlan; readonly failedAt?: number }
   | { readonly name: 'done'; readonly outcome: PersonOutcome; readonly warnings: readonly Warning[] }
 
-const CONFIRM = { invite: 'Create invite', 'add-group': 'Give access', change: 'Change roles', link: 'Create link' }
+const CONFIRM = { invite: 'Create invite', 'add-group': 'Grant access', change: 'Change roles', link: 'Create link' }
 
 export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeProps) {
   const { action, holder } = task
@@ -46,7 +46,7 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
   }[action]
   const close = () => isBusy || onClose()
 
-  // Also after a failure: the steps are decided again from what Vault has, as when the command is run again.
+  // Also called after a failure. It plans the steps again from Vault's current state, like rerunning the command.
   const review = async () => {
     const asked = requestOf(task, draft)
     setRequest(asked)
@@ -80,20 +80,20 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
       />
       {request && (hasFailed || needsCommand(error)) && (
         <p>
-          {hasFailed ? 'Review what is left, or finish with' : 'The command for this change is'}{' '}
+          {hasFailed ? 'Review the remaining steps, or finish the change with' : 'The command for this change is'}{' '}
           <Command text={commandOf(env, request, url)} />
         </p>
       )}
     </>
   )
   return (
-    // A new dialog for each stage puts the focus on its first control.
+    // The key remounts the dialog for each stage, which moves the focus to its first control.
     <Dialog key={stage.name} title={title} onClose={isBusy ? undefined : onClose}>
       {stage.name === 'form' && (
         <Form onSubmit={() => run(review)}>
           {action === 'remove' ? (
             <p>
-              <code>{name}</code> will lose access to {env}. Entries and their history stay as they are.
+              <code>{name}</code> will lose access to {env}. Entries and their history are not affected.
             </p>
           ) : (
             <DraftFields
@@ -131,7 +131,7 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
             {stage.plan.steps.length > 0 && (
               <Button look="main" isBusy={isBusy} onClick={() => run(hasFailed ? review : () => write(stage.plan))}>
                 {hasFailed
-                  ? 'Review what is left'
+                  ? 'Review remaining steps'
                   : action === 'remove'
                     ? 'Remove'
                     : CONFIRM[action === 'invite' && !stage.plan.invites ? 'change' : action]}
@@ -162,7 +162,10 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
   )
 }
 
-/** Whether somebody with more permissions, or with the audit log, has to make the change. */
+/**
+ * Returns whether the change must be made on the command line, by someone with more permissions or with access to the
+ * audit log.
+ */
 function needsCommand(error: unknown): boolean {
   return (
     (error instanceof CommandError || error instanceof VaultError) &&
@@ -171,7 +174,7 @@ function needsCommand(error: unknown): boolean {
 }
 
 function Steps({ plan: { steps }, failedAt }: { plan: PeoplePlan; failedAt: number | undefined }) {
-  if (steps.length === 0) return <p>Nothing to change: they have this role already.</p>
+  if (steps.length === 0) return <p>Nothing to change: they already have this role.</p>
   return (
     <ul class="people-steps" aria-label="Steps">
       {steps.flatMap(({ says }, index) =>
@@ -205,7 +208,7 @@ function Message({ tone, of: { text, hint } }: { tone: 'warn' | 'bad'; of: Warni
   )
 }
 
-/** A sentence that begins with a name, such as "ada is revoked", keeps the name as it is. */
+/** Capitalizes a message, unless it starts with a user name, as in "ada is revoked". */
 function capitalized(text: string): string {
   return /^\S+ is /.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)
 }

@@ -1,4 +1,4 @@
-/** The form that says whom to give which role. */
+/** The form for assigning a role to a user or group. */
 import type { Holder } from '../../src/core/people/list.ts'
 import { PERSON_ROLES, type PersonRole } from '../../src/hub/people-roles.ts'
 import type { PeopleRequest } from '../model/people.ts'
@@ -27,7 +27,9 @@ export interface Draft {
   readonly mount: string | undefined
 }
 
-/** With several roles, it starts from one of them and keeps the others. */
+/**
+ * Returns the form's initial values. If the user or group has several roles, it selects the first and keeps the others.
+ */
 export function draftOf({ holder }: Task, { oidcMounts }: Choices): Draft {
   const { name = '', grants = [], mount = oidcMounts[0] } = holder ?? {}
   const role = grants[0]?.right ?? 'review'
@@ -78,7 +80,10 @@ export function DraftFields({ task: { action }, choices, draft, onChange }: Fiel
   if (action === 'link')
     return (
       <>
-        <p>For a forgotten password or a lost invite. The current password, sessions and earlier links stop working.</p>
+        <p>
+          Use this for a forgotten password or a lost invite. Their current password, sessions and earlier links will
+          stop working.
+        </p>
         {expiry}
       </>
     )

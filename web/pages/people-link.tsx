@@ -1,4 +1,7 @@
-/** A new invite link. Whoever has it gets the account, so it is shown as text only, and for two minutes. */
+/**
+ * Shows a new invite link. Anyone with the link can claim the account, so it is shown as plain text, and only for two
+ * minutes.
+ */
 import { useState } from 'preact/hooks'
 import { isLoopbackHost } from '../../src/base/text/loopback.ts'
 import type { PersonOutcome } from '../../src/core/people/person.ts'
@@ -22,7 +25,7 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
   const [isCopied, setCopied] = useState(false)
   const { run, error } = useAction()
   useWindowEvent('pagehide', () => setUntil(0))
-  // The clock decides, because a timer stands still while the machine sleeps.
+  // Compare with the clock, because timers pause while the machine sleeps.
   const isShown = useNow(1000) < until
   const isLocal = isLoopbackHost(location.hostname)
   const isEmbedded = kindOf(env) === 'embedded'
@@ -45,7 +48,7 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
           </small>
         </div>
       ) : (
-        <Notice>The link is no longer shown, and still works. If you did not copy it, use “New link”.</Notice>
+        <Notice>The link is now hidden but still works. If you did not copy it, use “New link”.</Notice>
       )}
       <Trouble error={error} />
       {isCopied && <Copied what="the invite link" onCleared={() => setCopied(false)} />}
@@ -53,12 +56,12 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
         <Notice tone="warn">
           This link points at {location.hostname}, so a colleague cannot open it on another machine.{' '}
           {isEmbedded
-            ? `The Vault of ${env} runs on this machine too: they need an SSH tunnel to port ${location.port}.`
+            ? `The Vault for ${env} also runs on this machine, so they need an SSH tunnel to port ${location.port}.`
             : 'They can use it with the command below.'}
         </Notice>
       )}
       <div class="field">
-        <p class="quiet">Without a browser, they run this in a clone of the hub and paste the link:</p>
+        <p class="quiet">To accept without a browser, they can run this in a clone of the hub and paste the link:</p>
         <Command
           text={`${isEmbedded ? `export VAULT_ADDR=${location.origin}/env/${env}; ` : ''}plenum login --invite -e ${env}`}
         />

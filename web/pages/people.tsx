@@ -1,4 +1,7 @@
-/** People: who has which role in an environment, and the way to invite, change and remove them. */
+/**
+ * The People screen: lists who has which role in an environment, with actions to invite users, change their roles and
+ * remove them.
+ */
 import { useState } from 'preact/hooks'
 import type { Holder } from '../../src/core/people/list.ts'
 import { PERSON_ROLES } from '../../src/hub/people-roles.ts'
@@ -24,7 +27,7 @@ export function People({ env }: { env: string }) {
   const [find, setFind] = useState('')
   const [task, setTask] = useState<Task>()
   const screen = loaded.value
-  // In a confined hub the same dialogs end in what to ask Vault's administrator for.
+  // A confined hub uses the same dialogs, but they end by showing what to request from Vault's administrator.
   const start = screen && (screen.mayManage || kindOf(env) === 'confined') ? setTask : undefined
   return (
     <>
@@ -57,8 +60,8 @@ export function People({ env }: { env: string }) {
           <RoleLegend />
           <p class="quiet">
             {screen.people !== 'hidden' &&
-              'Open invites are not marked, because Vault does not report whether a link was used. '}
-            <a href={addressOf(`${env}/access`)}>Access</a> also covers Airflow, pipelines and policies given outside
+              'Pending invites are not marked, because Vault does not report whether a link was used. '}
+            <a href={addressOf(`${env}/access`)}>Access</a> also covers Airflow, pipelines and policies assigned outside
             Plenum.
           </p>
           {task && (
@@ -84,17 +87,17 @@ function Limits({ env, screen: { people, mayManage } }: { env: string; screen: S
   return (
     <>
       {people === 'hidden' && (
-        <Notice>You cannot list the people of {env}. That needs a role in all projects, or the operator role.</Notice>
+        <Notice>You cannot list the users in {env}. This requires a role in all projects or the operator role.</Notice>
       )}
       {!mayManage &&
         (kindOf(env) === 'confined' ? (
           <Notice>
             {env} is confined: only Vault’s administrator can change who has access. Prepare a change here to see what
-            to ask them for.
+            to request from them.
           </Notice>
         ) : (
           people !== 'hidden' && (
-            <Notice>Read-only: inviting, changing and removing people needs the operator role.</Notice>
+            <Notice>Read-only: you need the operator role to invite, change or remove users.</Notice>
           )
         ))}
       {people !== 'hidden' && people.hidden.length > 0 && (
@@ -177,7 +180,7 @@ function Holders({ env, screen: { signedIn, isOwn }, holders, find, start }: Hol
               {start && (
                 <td class="end">
                   {isSelf ? (
-                    <span class="quiet">Another administrator can change you</span>
+                    <span class="quiet">Only another administrator can change your access</span>
                   ) : (
                     <>
                       {kind !== 'administrator' && action('Change roles', `Change roles of ${name}`, 'change')}

@@ -1,4 +1,4 @@
-/** Sign in: the form, and the arrival from `plenum ui` or from an identity provider. */
+/** The Sign in screen: shows the form, and handles links from `plenum ui` and redirects from an identity provider. */
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { addressOf, destination, parameter, replace, setParameter, takeWrapped } from '../address.ts'
 import { Button, Choice, Field, Form, Select } from '../parts/controls.tsx'
@@ -34,7 +34,8 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
     }
   }, [])
   const hasLinkFailed = arrival.error !== undefined
-  // Another tab may bring the token at any time. The error of a link stays on screen even so.
+  // Another tab may share its token at any time. If the link failed, stay on this screen anyway, so that the error
+  // remains visible.
   const isDone =
     sessions.has(env) && !isArriving && !arrival.isBusy && !hasLinkFailed && returnsTo === undefined && !isForSignOn()
   useLayoutEffect(() => {
@@ -74,7 +75,7 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
   )
 }
 
-/** The command opens a new tab, which shares its sessions with this one. */
+/** Shows the `plenum ui` command for signing in. It opens a new tab, which shares its sessions with this one. */
 export function SignInCommand({ env }: { env: string }) {
   if (!isLocal) return null
   return (
@@ -85,19 +86,22 @@ export function SignInCommand({ env }: { env: string }) {
   )
 }
 
-/** Whether another tab opened this one to go to the identity provider in its place. */
+/** Returns whether another tab opened this tab to sign in with SSO on its behalf. */
 export function isForSignOn(): boolean {
   return parameter('way') === 'sso'
 }
 
-/** Without `onDone` it is in a dialog, above a form that a trip to the identity provider would lose. */
+/**
+ * The sign-in form. Without `onDone` it is in a dialog, and SSO opens in a new tab, because a redirect would discard
+ * unsaved input behind the dialog.
+ */
 export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }) {
   const listed = useLoad(() => waysOf(env))
-  const ways = listed.value ?? DEFAULT_WAYS
+  const methods = listed.value ?? DEFAULT_WAYS
   const [chosen, setChosen] = useState<Way>(isForSignOn() ? { type: 'oidc', mount: '' } : DEFAULT_WAYS[0])
-  const way =
-    ways.find(({ mount }) => mount === chosen.mount) ?? ways.find(({ type }) => type === chosen.type) ?? chosen
-  const { type, mount } = way
+  const method =
+    methods.find(({ mount }) => mount === chosen.mount) ?? methods.find(({ type }) => type === chosen.type) ?? chosen
+  const { type, mount } = method
   const [name, setName] = useState('')
   const [secret, setSecret] = useState('')
   const [role, setRole] = useState(site.oidcRole)
@@ -108,14 +112,14 @@ export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }
         ? leaveForIssuer(env, mount, role, parameter('to'))
         : signIn(env, type, mount, name.trim(), secret).then(onDone),
     )
-  const options = ways.map(
-    (one, index) => [one, ways[index - 1]?.type === one.type ? one.mount : WAYS[one.type]] as const,
+  const options = methods.map(
+    (one, index) => [one, methods[index - 1]?.type === one.type ? one.mount : WAYS[one.type]] as const,
   )
   return (
     <Form look="stack first" onSubmit={submit}>
       <Choice
         label="Sign-in method"
-        value={way}
+        value={method}
         options={options}
         onChange={(one) => {
           setChosen(one)
@@ -139,7 +143,7 @@ export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }
           <a target="_blank" href={addressOf('sign-in', { env, way: 'sso' })}>
             Sign in in a new tab
           </a>
-          . This tab keeps your changes and is signed in too.
+          . This tab will keep your changes and be signed in too.
         </p>
       ) : (
         <>

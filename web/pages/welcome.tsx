@@ -1,4 +1,7 @@
-/** An invite link. It is unwrapped only after a password is chosen, so that opening the page does not use it up. */
+/**
+ * The screen for accepting an invite. The link's token is unwrapped only after a password is chosen, so that just
+ * opening the link does not use it up.
+ */
 import { useRef, useState } from 'preact/hooks'
 import { addressOf, replace, takeWrapped } from '../address.ts'
 import { Button, Field, Form } from '../parts/controls.tsx'
@@ -9,7 +12,7 @@ import { signIn, unwrap } from '../vault/sign-in.ts'
 import { site } from '../vault/site.ts'
 
 const SHORTEST = 12
-/** In bytes. Vault hashes with bcrypt, which takes no more. */
+/** Vault hashes passwords with bcrypt, which accepts at most 72 bytes. */
 const MAX_PASSWORD_BYTES = 72
 
 type FirstLogin = Record<'username' | 'password', string>
@@ -19,7 +22,7 @@ export function Welcome({ env }: { env: string }) {
   const [wrapped] = useState(takeWrapped)
   const [password, setPassword] = useState('')
   const [again, setAgain] = useState('')
-  // Kept for a second try, because the link can be unwrapped only once.
+  // Store the unwrapped login for retries, because the link can be unwrapped only once.
   const first = useRef<FirstLogin>(null)
   const { run, isBusy, error } = useAction()
   if (wrapped === null) {

@@ -1,4 +1,7 @@
-/** Tests one connection from the machine of a local `plenum ui`. Elsewhere it shows the command. */
+/**
+ * Tests a connection from the machine that runs a local `plenum ui`. If the web UI is not local, it shows the command
+ * to run instead.
+ */
 import { useEffect, useState } from 'preact/hooks'
 import { shellQuote } from '../../src/airflow/settings.ts'
 import type { UiTestResult } from '../../src/hub/ui-format.ts'
@@ -22,7 +25,10 @@ const HEADINGS = {
   untested: ['warn', 'Not tested'],
 } as const
 
-/** Give it the entry's version as its `key`, so that a result does not outlive the value that was tested. */
+/**
+ * The "Test" button and its result. Pass the entry's version as `key`, so that the result is cleared when the value
+ * changes.
+ */
 export function ConnectionTest({ env, entry }: Props) {
   if (entry.kind !== 'connection') return null
   if (isLocal) return <LocalTest key={`${env}/${entry.path}`} env={env} entry={entry} />
@@ -39,7 +45,7 @@ interface Tested extends UiTestResult {
   readonly testedAt: number
 }
 
-/** A number alone is not enough: a path can be removed and created again. */
+/** Also compares the time, because version numbers restart when a path is removed and created again. */
 function isSameVersion(one: History, other: History | undefined): boolean {
   return other?.state === 'there' && one.number === other.number && one.at === other.at
 }
@@ -58,7 +64,7 @@ function LocalTest({ env, entry }: Props) {
     const isCurrent = version !== undefined && isSameVersion(version, await readHistory(env, entry.path))
     setResult(isCurrent ? { ...outcome, version, testedAt: Date.now() } : 'outdated')
   }
-  // Somebody may have changed the entry meanwhile, for example in a terminal.
+  // The entry may have been changed while the window was in the background, for example from a terminal.
   useWindowEvent('focus', () => {
     if (typeof result === 'object')
       recheck.run(async () => {

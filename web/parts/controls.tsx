@@ -1,4 +1,4 @@
-/** The browser's own controls, with the attributes that they have everywhere on this page. */
+/** Wrappers for native form controls, with the attributes that they use throughout the web UI. */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
 
@@ -6,15 +6,15 @@ export interface Around {
   readonly children?: ComponentChildren
 }
 
-/** Services for spelling, translation and filling in would get what is typed. */
+/** Attributes that prevent the browser from sending typed text to spell-check, translation and autofill services. */
 export const PRIVATE = { autocomplete: 'off', autocapitalize: 'off', spellcheck: false, translate: false } as const
 
 interface ButtonProps extends Around {
-  /** Without it, the button submits its form. */
+  /** If omitted, the button submits its form. */
   readonly onClick?: () => void
   readonly look?: 'main' | 'link'
   readonly label?: string
-  /** The key that presses it. */
+  /** The keyboard shortcut that activates the button. */
   readonly shortcut?: string
   readonly isBusy?: boolean
 }
@@ -58,7 +58,7 @@ interface FieldProps extends Control<string> {
   readonly hint?: string | undefined
   readonly isOptional?: boolean
   readonly isSecret?: boolean
-  /** What a password manager may fill in. */
+  /** The `autocomplete` value, which tells a password manager what it may fill in. */
   readonly fill?: 'username' | 'current-password' | 'new-password' | 'off'
 }
 
@@ -69,7 +69,8 @@ export function Field({ label, value, onChange, hint, isOptional, isSecret, fill
       <label for={id}>{label}</label>
       <input
         {...PRIVATE}
-        // The browser would offer to store whatever stands in a field of the type password.
+        // Use `type="password"` only for sign-in passwords, because the browser offers to save anything typed into such
+        // a field.
         {...(fill.endsWith('password') ? { type: 'password' } : { type: 'text' })}
         class={isSecret ? 'masked' : undefined}
         id={id}
@@ -117,7 +118,7 @@ export function Select<Value extends string>({
   )
 }
 
-/** A row of buttons of which one is pressed. */
+/** A segmented control: a row of buttons with one selected. */
 export function Choice<Value>({
   label,
   value,

@@ -1,4 +1,4 @@
-/** What lies over the page: a modal dialog, and a menu. Both give the focus back to where they were opened. */
+/** Overlays: a modal dialog and a menu. Both return the focus to the element that opened them. */
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
 import { confirmDiscard, LEAVE } from '../address.ts'
 import type { Around } from './controls.tsx'
@@ -6,7 +6,10 @@ import { useWindowEvent } from './hooks.ts'
 
 const TEXT_FIELD = 'textarea, input:not([type=checkbox], [type=radio])'
 
-/** Without `onClose`, Esc does not close it. Once text is typed into it, Esc and leaving the screen ask first. */
+/**
+ * A modal dialog. Esc closes it only if `onClose` is set. After text has been typed into it, Esc and navigation ask for
+ * confirmation.
+ */
 export function Dialog({ title, onClose, children }: Around & { title: string; onClose?: (() => void) | undefined }) {
   const id = useId()
   const dialog = useRef<HTMLDialogElement>(null)
@@ -33,7 +36,7 @@ export function Dialog({ title, onClose, children }: Around & { title: string; o
         event.preventDefault()
         dismiss()
       }}
-      // Browsers do not let a page cancel a repeated Esc.
+      // Browsers close the dialog on a repeated Esc even if the event is cancelled, so reopen it.
       onClose={({ currentTarget }) => {
         if (!currentTarget.isConnected) return
         currentTarget.showModal()

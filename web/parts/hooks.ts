@@ -1,4 +1,4 @@
-/** What screens share: loading, acting, listening, and the time. */
+/** Hooks shared by all screens, for loading data, running actions, listening to events and reading the current time. */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { isRefusal } from '../vault/request.ts'
 
@@ -33,7 +33,10 @@ export interface Loaded<Value> {
   readonly error?: unknown
 }
 
-/** Loads again when `inputs` change, while Vault is away, and after a new sign-in. What was loaded stays meanwhile. */
+/**
+ * Loads a value, and reloads it when `inputs` change, periodically while Vault is unavailable, and after a new sign-in.
+ * The previous value stays available during a reload.
+ */
 export function useLoad<Value>(
   load: () => Promise<Value>,
   inputs: readonly unknown[] = [],
@@ -57,7 +60,7 @@ export function useLoad<Value>(
   return { ...state, reload }
 }
 
-/** Runs what a button asks for, one at a time, and keeps its failure. */
+/** Runs a button's action, one at a time, and exposes its busy state and its error. */
 export function useAction() {
   const [state, setState] = useState<{ isBusy: boolean; error?: unknown }>({ isBusy: false })
   const run = (work: () => Promise<unknown>): void => {

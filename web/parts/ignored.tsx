@@ -1,9 +1,12 @@
-/** Says what was ignored in the catalogs of an environment. */
+/** Shows warnings about ignored content in an environment's catalogs. */
 import { readIgnored } from '../vault/read-catalogs.ts'
 import { useLoad } from './hooks.ts'
 import { Notice } from './notices.tsx'
 
-/** For a screen that has read the catalogs, and so reports their failures itself. Default: of every project. */
+/**
+ * Shows the warning for the project `vaultName`, or for all projects by default. Load errors are not shown, because the
+ * screen also reads the catalogs and reports them.
+ */
 export function Ignored({ env, vaultName }: { env: string; vaultName?: string | undefined }) {
   const { value = [] } = useLoad(() => readIgnored(env), [env])
   return (

@@ -1,4 +1,7 @@
-/** Keyboard shortcuts. An element claims one with `aria-keyshortcuts`, and the arrows walk over those with `data-row`. */
+/**
+ * Keyboard shortcuts. An element registers a shortcut with `aria-keyshortcuts`. The arrow keys move between elements
+ * that have `data-row`.
+ */
 import { useState } from 'preact/hooks'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'

@@ -1,4 +1,4 @@
-/** Small things that tell: an age, an environment, a command, a failure, and that something is on its way. */
+/** Small status components: an age, an environment tag, a command, an error and a loading indicator. */
 import { useEffect, useState } from 'preact/hooks'
 import type { Version } from '../model/entry.ts'
 import { isRefusal } from '../vault/request.ts'
@@ -33,13 +33,13 @@ export function Notice({ tone, children }: Around & { tone?: 'warn' | 'bad' }) {
   )
 }
 
-/** For text that is no secret. */
+/** A button that copies `text` to the clipboard. Do not use it for secrets. */
 function Copy({ text, children }: Around & { text: string }) {
   const [outcome, setOutcome] = useState<string>()
   const copy = () =>
     void navigator.clipboard.writeText(text).then(
       () => setOutcome('Copied'),
-      () => setOutcome('The browser refused to copy'),
+      () => setOutcome('The browser blocked copying'),
     )
   return (
     <Button look="link" onClick={copy}>
@@ -71,15 +71,20 @@ export function Trouble({ error, owner, children }: Around & { error: unknown; o
         {messageOf(error)} {isDenied && owner && `The entry belongs to ${owner}.`} {children}
       </span>
       {isDenied && (
-        <Copy text={`Please give me access in the hub ${site.hub}. ${location.href} tells me: ${messageOf(error)}`}>
-          Copy a request for access
+        <Copy
+          text={`Please give me access to the hub ${site.hub}. ${location.href} shows this error: ${messageOf(error)}`}
+        >
+          Copy access request
         </Copy>
       )}
     </Notice>
   )
 }
 
-/** Stands where something is loaded. A short wait shows nothing, so that the page does not flicker. */
+/**
+ * Shows a loading indicator, or the error if loading failed. The indicator appears after a short delay, to avoid
+ * flicker.
+ */
 export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
   const [isLate, setLate] = useState(false)
   useEffect(() => {
@@ -87,11 +92,7 @@ export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
     return () => clearTimeout(timer)
   }, [])
   if (error !== undefined)
-    return (
-      <Trouble error={error}>
-        {isRefusal(error, 'away') && `The page asks again every ${ASK_AGAIN_AFTER / 1000} s.`}
-      </Trouble>
-    )
+    return <Trouble error={error}>{isRefusal(error, 'away') && `Retrying every ${ASK_AGAIN_AFTER / 1000} s.`}</Trouble>
   return value === undefined && isLate ? (
     <div class="bars" role="status" aria-label="Loading">
       <i />
@@ -101,7 +102,7 @@ export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
   ) : null
 }
 
-/** A message of the command line, in which backticks mark commands. */
+/** Renders a CLI message, formatting text between backticks as code. */
 export function Prose({ text }: { text: string }) {
   return <>{text.split('`').map((part, index) => (index % 2 === 1 ? <code>{part}</code> : part))}</>
 }

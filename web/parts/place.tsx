@@ -1,10 +1,10 @@
-/** The choice of the environment and the project in which something new is written. */
+/** Controls for choosing the environment and project of a new entry. */
 import { useState } from 'preact/hooks'
 import type { Inventory } from '../vault/inventory.ts'
 import { defaultEnvironment } from '../vault/session.ts'
 import { Select } from './controls.tsx'
 
-/** The catalogs of each environment in which the person may write. */
+/** The catalogs of each environment in which the user can write. */
 export type Places = ReadonlyMap<string, Pick<Inventory, 'catalogs' | 'writable'>>
 
 export function usePlace(places: Places) {
@@ -12,7 +12,7 @@ export function usePlace(places: Places) {
   const [wanted, setWanted] = useState(defaultEnvironment)
   const [project, setProject] = useState('')
   const place = [...known].find(([name]) => name === wanted) ?? [...known][0]
-  if (place === undefined) throw new RangeError('no environment has answered')
+  if (place === undefined) throw new RangeError('no environment has responded')
   const [env, { catalogs, writable }] = place
   const catalog = writable.find((one) => one.project === project) ?? writable[0] ?? catalogs[0]
   const controls = (

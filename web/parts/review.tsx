@@ -1,4 +1,4 @@
-/** Every write goes through this dialog. It shows what will change, without a value, and afterwards what failed. */
+/** The dialog that confirms every write. It shows what will change, without values, and then any failures. */
 import { useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { DeclarationResponse } from '../../src/hub/ui-format.ts'
@@ -19,14 +19,14 @@ import { untilDeclared } from './undeclared.tsx'
 
 interface ReviewProps {
   readonly writes: readonly Write[]
-  /** For the button, when there are several. */
+  /** The verb on the confirm button when there are several writes. */
   readonly verb?: string
-  /** Gets the writes that changed their entry. */
+  /** Called with the writes that changed their entry. */
   readonly onClose: (written: readonly Write[]) => void
   readonly onRace?: (() => Promise<void>) | undefined
 }
 
-/** What takes requests to find out, and has to be shown before anything is saved. */
+/** The results of the checks that need requests. They must be shown before anything is saved. */
 interface Checked {
   readonly writes: readonly Write[]
   readonly ids: ReadonlyMap<Seen, Findings>
@@ -53,7 +53,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
   const checked = useLoad(() => check(writes), writes)
   const isCurrent = writes.every((write, index) => checked.value?.writes[index] === write)
   const { ids, due = [], edit } = (isCurrent ? checked.value : undefined) ?? {}
-  // This does not hold up saving, because another environment may be slow.
+  // Loading these notes does not block saving, because another environment may be slow.
   const elsewhere = useLoad(
     async () =>
       new Map(
@@ -83,7 +83,9 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
       ))}
       <Pending of={checked} />
       {edit && <Declarations due={due} edit={edit} />}
-      <Trouble error={error}>{written().length > 0 && 'Vault has the change, but plenum.yaml may not.'}</Trouble>
+      <Trouble error={error}>
+        {written().length > 0 && 'The change was saved to Vault, but plenum.yaml may not have been updated.'}
+      </Trouble>
       <div class="actions">
         <Button onClick={close}>{isPartial ? 'Close' : 'Back'}</Button>
         {due.length > 0 && (
@@ -148,7 +150,7 @@ function Reviewed({ write, findings, moreNotes = [], failure }: ReviewedProps) {
   )
 }
 
-/** What happens to plenum.yaml. */
+/** Describes how the writes affect plenum.yaml. */
 function Declarations({ due, edit }: { due: readonly Write[]; edit: Checked['edit'] }) {
   const undeclared = due.filter((write) => isNew(write) && !write.seen.entry.declared).map(({ seen }) => seen)
   const removed = due.filter(({ declaration, seen }) => declaration === 'remove' && seen.entry.declared)

@@ -1,4 +1,4 @@
-/** What each role allows, in one line. */
+/** A one-line description of each role. */
 import { PERSON_ROLES, type PersonRole } from '../../src/hub/people-roles.ts'
 
 export const ROLE_TEXT: Readonly<Record<PersonRole, string>> = {

@@ -1,8 +1,8 @@
-/** Shown in place of an environment that the person is not signed in to. */
+/** The link shown in place of an environment that the user is not signed in to. */
 import { addressOf, here } from '../address.ts'
 import { localStoreOf } from '../vault/local.ts'
 
-/** An environment that was never started says so, and the link leads to the command that starts it. */
+/** If the environment was never started, the link reads "Not started" and leads to the command that starts it. */
 export function SignInLink({ env }: { env: string }) {
   const isNew = localStoreOf(env) === 'none'
   return (

@@ -1,4 +1,4 @@
-/** Says that an entry which was created in the web UI is not in plenum.yaml yet, and what that means. */
+/** Explains that an entry created in the web UI is not in plenum.yaml yet, and how that affects it. */
 import { isFromUi } from '../../src/hub/marks.ts'
 import type { Entry } from '../model/entry.ts'
 import type { Seen } from '../vault/catalogs.ts'

@@ -1,4 +1,4 @@
-/** Values on the screen and in the clipboard. They are read on request, and only one secret is kept, for a minute. */
+/** Reveals and copies values. They are read only on request, and at most one secret stays in memory, for one minute. */
 import { useLayoutEffect, useState } from 'preact/hooks'
 import type { Json } from '../../src/base/sensitive/index.ts'
 import { fieldsOf } from '../model/fields.ts'
@@ -12,7 +12,7 @@ import { Notice, Trouble } from './notices.tsx'
 
 export interface Revealed {
   readonly name: string
-  /** Undefined if only the text that was typed is unmasked. */
+  /** The stored value. Undefined when the user is only unmasking their own input. */
   readonly value: Json | undefined
   readonly until: number
 }
@@ -25,11 +25,11 @@ export function useValues(seen: Seen) {
   useWindowEvent('pagehide', hide)
   useLayoutEffect(hide, [seen])
   useLayoutEffect(() => {
-    // The clock decides, because timers stop while the machine sleeps.
+    // Compare with the clock, because timers pause while the machine sleeps.
     const timer = secret && setInterval(() => Date.now() >= secret.until && hide(), 250)
     return () => clearInterval(timer)
   }, [secret])
-  // Vault returns all fields at once. The other secrets are dropped here.
+  // Vault returns all fields at once, so discard every secret except the requested one.
   const read = async (name = '') => {
     const data = await readValues(seen.env, seen.entry.path, seen.history?.number)
     setLast({ of: seen, reading: readingOf(seen.entry, data) })

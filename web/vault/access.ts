@@ -1,4 +1,7 @@
-/** Who holds which policies in a Vault, as far as the person may see it. The server's own code judges the policies. */
+/**
+ * Reads which roles, users and groups have which Vault policies, as far as the current user can see. Policies are
+ * evaluated with the embedded server's ACL code.
+ */
 import { aclOf, holderFolders } from '../../src/core/access/rights.ts'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { AUTH_MOUNT, namePrefix, POLICIES } from '../../src/hub/access-policies.ts'
@@ -18,18 +21,21 @@ export interface Holder {
   readonly kind: string
   readonly isPlenums: boolean
   readonly acl: Acl
-  /** False if it, or one of its policies, could not be judged. It may then have other rights than `acl` says. */
+  /**
+   * False if the holder or one of its policies could not be read or parsed. Its real permissions may then differ from
+   * `acl`.
+   */
   readonly isKnown: boolean
   readonly oldest: SecretId | undefined
 }
 
 interface SecretId {
   readonly madeAt: number
-  /** Not above 0 for one that never ends. */
+  /** The expiry time. Zero or negative if the secret ID never expires. */
   readonly endsAt: number
 }
 
-/** Returns the text of a policy that does not parse, and undefined for one that the person may not read. */
+/** Reads and parses a policy. Returns its source text if parsing fails, or undefined if the user cannot read it. */
 export async function readPolicy(env: string, name: string): Promise<Policy | string | undefined> {
   const text = await ask<{ policy: string }>(env, 'GET', `${POLICIES}/${name}`)
     .catch(expecting('absent'))
@@ -42,7 +48,10 @@ export async function readPolicy(env: string, name: string): Promise<Policy | st
   }
 }
 
-/** Undefined without the right to list policies. `closed` has the paths that could not be read. */
+/**
+ * Reads all policy holders and their permissions. Returns undefined if the user cannot list policies. `closed` lists
+ * the paths that could not be read.
+ */
 export async function readAccess(env: string) {
   if ((await list(env, POLICIES).catch(expecting('denied'))) === undefined) return undefined
   const closed: string[] = []

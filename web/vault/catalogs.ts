@@ -1,4 +1,4 @@
-/** The way from an id to its entry. */
+/** Resolves an id to its entry and reads the entry's current state. */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { aclOf, grantedBy } from '../../src/core/access/rights.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
@@ -22,15 +22,15 @@ import { readCatalogs, readIgnored } from './read-catalogs.ts'
 import { expecting, Refusal } from './request.ts'
 import { ownRights } from './session.ts'
 
-/** An entry in one environment at one moment. Every write names the version that this has seen. */
+/** A snapshot of an entry in one environment. Every write uses the snapshot's version for check-and-set. */
 export interface Seen {
   readonly env: string
   readonly entry: Entry
   readonly history: History | undefined
   readonly names: readonly string[]
-  /** The copies that a write has to reach. The catalog may name more. */
+  /** The copies that a write must also update. The catalog may list more. */
   readonly copies: readonly string[]
-  /** For a patch to keep, if the version has no record of its own. */
+  /** The connection summary that a patch should preserve, if the version has no summary record of its own. */
   readonly summary?: ConnectionSummary | undefined
 }
 
@@ -39,7 +39,7 @@ export async function see(env: string, entry: Entry): Promise<Seen> {
   if (history?.state === 'there' && isCopy(history.marks))
     throw new Refusal(
       'refused',
-      `${entry.id} is a copy of what another project shares. Only its original can be changed.`,
+      `${entry.id} is a copy of an entry that another project shares. Only the original can be changed.`,
     )
   const [names, copies] = await Promise.all([
     readNames(env, entry.path, history),
@@ -49,8 +49,9 @@ export async function see(env: string, entry: Entry): Promise<Seen> {
 }
 
 /**
- * A team can list any copy in its catalog. It counts if Vault has it as a copy of this entry, or if the policy of the
- * team's pipeline, which the team cannot write, allows it.
+ * Returns the declared copies that can be trusted. A team can list any path in its catalog, so a copy counts only if
+ * Vault marks it as a copy of this entry, or if the team's pipeline policy (which the team cannot edit) allows writing
+ * it.
  */
 async function allowedCopies(env: string, { kind, path, catalog, declared }: Entry): Promise<readonly string[]> {
   const copies = declared?.copies ?? []
@@ -63,13 +64,17 @@ async function allowedCopies(env: string, { kind, path, catalog, declared }: Ent
     const history = await readHistory(env, copy).catch(expecting('denied'))
     const isOurs = history !== undefined && isCopyOf(history.marks, path)
     if (history?.state === 'there' && isCopy(history.marks)) return isOurs ? [copy] : []
-    // A person who may not read the policy has single projects. Outside of their folders, Vault allows only real copies.
+    // A user who cannot read the policy has roles only in individual projects. Outside those projects' folders, Vault
+    // lets the user write only real copies.
     return acl === undefined && (isOurs || !open.some((folder) => copy.startsWith(folder))) ? [copy] : []
   })
   return allowed.flat()
 }
 
-/** While a hub is moving, each connection and variable has a copy in its team's folder, which only an apply may add later. */
+/**
+ * Returns the copy to update with `teams: moving`, when each connection and variable has a copy in its team's folder.
+ * Only an apply may add the copy of an existing entry.
+ */
 async function copyWhileMoving(env: string, { kind, id, path, catalog }: Entry, history?: History): Promise<string[]> {
   if (catalog?.teams !== 'moving' || kind === 'secret') return []
   const copy = `${objectFolder(catalog.vault, kind, catalog.vaultName)}/${id}`
@@ -78,7 +83,7 @@ async function copyWhileMoving(env: string, { kind, id, path, catalog }: Entry, 
   return (there ? isCopyOf(there.marks, path) : history === undefined) ? [copy] : []
 }
 
-/** Finds where an entry lies, or would lie. Without a project, the folders of all are tried. */
+/** Finds where an entry is stored, or would be stored. If `project` is empty, searches the folders of all projects. */
 export async function locate(env: string, kind: Kind, id: string, project = ''): Promise<Seen> {
   const catalogs = await readCatalogs(env)
   const wanted = kind === 'secret' ? id.split('/')[0] : project
@@ -95,13 +100,14 @@ export async function locate(env: string, kind: Kind, id: string, project = ''):
   if (wanted)
     throw new Refusal(
       'denied',
-      (await readIgnored(env)).get(wanted) ?? `No project ${wanted} is open to you in ${env}.`,
+      (await readIgnored(env)).get(wanted) ??
+        `Project ${wanted} does not exist in ${env}, or you do not have access to it.`,
     )
   const found = await mapBounded(catalogs.map(entryOf), AT_ONCE, async (entry) => {
     const history = await readHistory(env, entry.path)
     return { entry, state: history && !isCopy(history.marks) ? history.state : undefined }
   })
-  // Any team can give an entry of its own the id of another team's, so neither may win.
+  // Any team can create an entry with the same id as another team's, so never pick one of several matches.
   const claims = found.filter(({ entry, state }) => entry.declared !== undefined || state === 'there')
   if (claims.length > 1) {
     const projects = claims.map(({ entry }) => entry.catalog?.project).join(', ')
@@ -110,7 +116,7 @@ export async function locate(env: string, kind: Kind, id: string, project = ''):
   return see(env, (claims[0] ?? found.find(({ state }) => state !== undefined))?.entry ?? entryOf(catalogs[0]))
 }
 
-/** The same entry in another environment, whose layout may differ. */
+/** Finds the same entry in another environment, whose layout may differ. */
 export function counterpart(env: string, { kind, id, catalog }: Entry): Promise<Seen> {
   return locate(env, kind, id, catalog?.project)
 }

@@ -1,4 +1,7 @@
-/** Compares entries between environments. Values become digests at once, under a key that is made for this and forgotten. */
+/**
+ * Compares entries between environments. Each value is hashed as soon as it is read, with a temporary key that is
+ * discarded after the comparison.
+ */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { canonicalJson, exactJsonText, type Fingerprint, sensitive } from '../../src/base/sensitive/index.ts'
 import { type Digested, sharedSecrets } from '../../src/hub/comparison.ts'
@@ -35,10 +38,10 @@ export interface Located {
   readonly entry: Entry
 }
 
-/** It has no digests, and no values. */
+/** The result of a comparison. Contains no values and no digests. */
 export interface Comparison {
   readonly read: number
-  /** For each secret that several environments have: all its places, under any name. */
+  /** For each secret that appears in several environments, every entry and field that contains it. */
   readonly shared: readonly (readonly (Located & { readonly field: string })[])[]
   /** The entries whose fields differ, with the fields that each environment lacks. */
   readonly shapes: readonly (readonly (Located & { readonly lacking: readonly string[] })[])[]
@@ -47,7 +50,10 @@ export interface Comparison {
 
 type DigestedFields = NonNullable<Digested['fields']>
 
-/** `rows` has the places of each entry. The judgement is that of `plenum compare`. */
+/**
+ * Compares entries with the same rules as `plenum compare`. Each element of `rows` is one entry in all its
+ * environments.
+ */
 export async function compareAll(
   rows: readonly (readonly Located[])[],
   { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (done: number) => void },
@@ -55,7 +61,7 @@ export async function compareAll(
   const digest = await newDigest()
   const read = new Map<Located, DigestedFields>()
   const unread: Comparison['unread'][number][] = []
-  // Each further request would wait for its own timeout.
+  // Skip an environment once it is unavailable, because each further request would wait for its own timeout.
   const unavailable = new Set<string>()
   let done = 0
   await mapBounded(rows.flat(), AT_ONCE, async (one) => {
@@ -88,7 +94,7 @@ async function readDigests({ env, entry }: Located, digest: Digest): Promise<Dig
 }
 
 function sharedAmong(all: readonly Located[], read: ReadonlyMap<Located, DigestedFields>): Comparison['shared'] {
-  // Teams that are apart may have the same id, so the position is used instead.
+  // With `teams: apart` ids are not unique, so use the array index as the id.
   const columns = all.map((one, index) => ({
     environment: one.env,
     entries: new Map([['', { kind: one.entry.kind, id: String(index), isDeclared: false, fields: read.get(one) }]]),

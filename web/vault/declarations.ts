@@ -1,11 +1,13 @@
-/** Has a local `plenum ui` add or remove the declarations of the entries that are created, deleted or undeleted. */
+/** Updates plenum.yaml through a local `plenum ui` when entries are created, deleted or undeleted. */
 import { groupBy } from '../../src/base/collections/groups.ts'
 import { type DeclarationResponse, MAX_DECLARATIONS } from '../../src/hub/ui-format.ts'
 import { isLocal, runLocally } from './local.ts'
 import { forgetCatalogs } from './read-catalogs.ts'
 import type { Write } from './writes.ts'
 
-/** A dry run changes nothing, and returns what a real one would edit. */
+/**
+ * Adds or removes the declarations for `writes`. A dry run changes nothing and returns the files that would be edited.
+ */
 export async function editDeclarations(writes: readonly Write[], isDryRun: boolean): Promise<DeclarationResponse> {
   const wanted = writes.flatMap(({ seen: { env, entry }, declaration: change }) =>
     isLocal && change && entry.catalog
@@ -13,7 +15,7 @@ export async function editDeclarations(writes: readonly Write[], isDryRun: boole
       : [],
   )
   const responses: DeclarationResponse[] = []
-  // One after the other, because they edit the same file.
+  // Send the requests sequentially, because they edit the same file.
   for (const group of groupBy(wanted, ({ env, change }) => `${env} ${change}`).values()) {
     for (const [start, { env, change }] of group.entries()) {
       if (start % MAX_DECLARATIONS !== 0) continue

@@ -1,4 +1,4 @@
-/** Brings the catalogs up to date with the plenum.yaml of a local `plenum ui`, so that lists agree with `plenum list`. */
+/** Updates the catalogs from the current plenum.yaml of a local `plenum ui`, so that lists match `plenum list`. */
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import type { DeclaredProject } from '../../src/hub/ui-format.ts'
 import { type Catalogs, entryIn, nameOf } from '../model/entry.ts'
@@ -6,10 +6,15 @@ import { messageOf } from '../words.ts'
 import { runLocally } from './local.ts'
 import { isRefusal } from './request.ts'
 
-/** The server runs only a few actions at once, and the status checks need them. */
+/**
+ * Serializes requests, because the server runs only a few actions at once and the status checks also need those slots.
+ */
 let previous: Promise<unknown> = Promise.resolve()
 
-/** If the file cannot be read, the catalogs stay as they are, with a `warning`. */
+/**
+ * Returns the catalogs with the current declarations. If plenum.yaml cannot be read, returns them unchanged with a
+ * `warning`.
+ */
 export async function withCurrentDeclarations(
   env: string,
   catalogs: Catalogs,
@@ -22,17 +27,24 @@ export async function withCurrentDeclarations(
     return { catalogs: [updated(first, projects), ...rest.map((one) => updated(one, projects))] }
   } catch (error) {
     if (!isRefusal(error, 'refused', 'away')) throw error
-    return { catalogs, warning: `${env} is shown as of its last apply, without plenum.yaml. ${messageOf(error)}` }
+    return {
+      catalogs,
+      warning: `Cannot read plenum.yaml, so ${env} is shown as of its last apply. ${messageOf(error)}`,
+    }
   }
 }
 
-/** Only adds and removes entries. The others keep their applied fields, which describe what Vault has. */
+/**
+ * Adds and removes entries to match plenum.yaml. Existing entries keep their applied fields, which describe the
+ * contents of Vault.
+ */
 function updated(catalog: Catalog, projects: readonly DeclaredProject[]): Catalog {
   const current = projects.find(({ project }) => project === catalog.project)
   if (current === undefined) return catalog
   const applied = new Map(catalog.entries.map((entry) => [entry.path, entry]))
   const entries = current.entries.map((entry) => {
-    // A change of the teams' folders may not be applied either.
+    // Compute the path from the applied catalog, because plenum.yaml may also have an unapplied change to the team
+    // folders.
     const { path } = entryIn(catalog, entry.kind, nameOf(entry))
     return applied.get(path) ?? { ...entry, path, copies: [] }
   })

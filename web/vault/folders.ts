@@ -1,4 +1,6 @@
-/** Lists the folders that hold entries, with each entry's metadata where the server has `detailed-metadata`. */
+/**
+ * Lists the folders that contain entries. Includes each entry's metadata if the server supports `detailed-metadata`.
+ */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { OBJECT_KINDS, objectFolder, SHARED } from '../../src/hub/layout.ts'
@@ -11,12 +13,15 @@ type Listed = readonly [name: string, metadata: Metadata | undefined]
 
 export interface Folder {
   readonly kind: Kind
-  /** For a common folder, the first. */
+  /** The catalog of the folder's project, or the first catalog if all projects share the folder. */
   readonly catalog: Catalog
   readonly path: string
-  /** With teams apart, the folder of the copies that all teams read. */
+  /** With `teams: apart`, marks the folder of shared copies that all teams can read. */
   readonly isShared?: true
-  /** `refused`: for another reason than a missing permission. */
+  /**
+   * The folder's contents, or why they are unavailable. `refused` means that listing failed for a reason other than
+   * permissions.
+   */
   readonly listed: readonly Listed[] | 'pending' | 'denied' | 'refused'
 }
 
@@ -47,7 +52,7 @@ export function listFolders(env: string, catalogs: Catalogs): Promise<Folder[]> 
     const { kind, catalog, path } = folder
     const ofCopies =
       catalog.teams === 'moving' && kind !== 'secret' ? [SHARED, ...catalogs.map(({ vaultName }) => vaultName)] : []
-    // A team can create a name that no request may have. That must not cost the other folders.
+    // A team can create a name that is invalid in a request. That error must not prevent listing the other folders.
     const listed = await listFolder(env, path, ofCopies).catch((error: unknown) => {
       if (!isRefusal(error, 'denied', 'refused')) throw error
       return isRefusal(error, 'denied') ? ('denied' as const) : ('refused' as const)

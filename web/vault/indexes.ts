@@ -1,4 +1,4 @@
-/** Reads the indexes and change lists that the person may read. One that cannot be used costs only its own project. */
+/** Reads the indexes and change lists that the user has access to. An unusable index affects only its own project. */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { parseChangeList } from '../../src/core/store/index.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
@@ -22,29 +22,29 @@ import { site } from './site.ts'
 
 export interface ProjectIndex
   extends Pick<IndexPart, 'at' | 'changesSeen' | 'usesAt' | 'unreadFiles' | 'computed' | 'missing'> {
-  /** By path. */
+  /** The indexed entries, by path. */
   readonly rows: ReadonlyMap<string, IndexedEntry>
-  /** The paths that hold copies of shared entries. */
+  /** The paths that contain copies of shared entries. */
   readonly copies: readonly string[]
-  /** What other projects share with this one, by kind and id. */
+  /** The entries that other projects share with this project, by kind and id. */
   readonly shared: ReadonlyMap<string, SharedEntry>
 }
 
 export interface Published {
-  /** Undefined for the entries that belong to no project. */
+  /** The project's catalog. Undefined for the index of entries that belong to no project. */
   readonly catalog: Catalog | undefined
-  /** `absent`: an older release applied the project. */
+  /** `absent` means that the project was applied by an older release, which published no index. */
   readonly index: ProjectIndex | 'absent' | 'damaged'
-  /** What people have changed since the index was published, newest first. */
+  /** The entries that users have changed since the index was published, newest first. */
   readonly changed: readonly Entry[]
-  /** The change list is full, so `changed` may lack older changes. */
+  /** True if the change list is full, in which case `changed` may be missing older changes. */
   readonly hasOverflowed: boolean
 }
 
-/** By the project's name in Vault, or `WHOLE_HUB`. */
+/** The published indexes, keyed by the project's name in Vault or by `WHOLE_HUB`. */
 export type Indexes = ReadonlyMap<string, Published>
 
-/** Keeps a result for as long as the catalogs that it was checked against. */
+/** Caches the result of `read` for as long as the catalogs that it was validated against are cached. */
 function cached(read: (env: string, catalogs: Catalogs) => Promise<Indexes>): (env: string) => Promise<Indexes> {
   const recent = new WeakMap<Catalogs, Promise<Indexes>>()
   return async (env) => {
@@ -58,7 +58,7 @@ function cached(read: (env: string, catalogs: Catalogs) => Promise<Indexes>): (e
   }
 }
 
-/** As `readIndexes`, with half the requests: `changed` is empty. */
+/** Like `readIndexes`, but skips the change lists, which halves the number of requests. `changed` is always empty. */
 export const readBareIndexes = cached(async (env, catalogs) => {
   const isOwn = ownership(catalogs)
   const read = async (catalog: Catalog | undefined): Promise<[string, Published]> => {
@@ -81,7 +81,8 @@ export const readIndexes = cached(async (env, catalogs) => {
   const withChanges = await mapBounded([...indexes], AT_ONCE, async ([name, { catalog, index }]) => {
     const list = await readRecord(env, changeListPath(site.hub, name))
     const seen = typeof index === 'string' ? 0 : index.changesSeen
-    // A list that is behind its index was removed and begun again.
+    // If the change list's version is lower than the index expects, the list was removed and recreated, so all its
+    // changes are new.
     const newer = parseChangeList(list?.json).filter(({ since }) => since > seen || seen > (list?.version ?? 0))
     const named = newer.flatMap(({ path }) => entryAt(catalog ?? catalogs[0], path) ?? [])
     const changed = named.filter((entry) => isOwn(catalog, entry))
@@ -90,7 +91,10 @@ export const readIndexes = cached(async (env, catalogs) => {
   return new Map(withChanges)
 })
 
-/** Returns whether a project's records may describe an entry. No project stands for the whole hub. */
+/**
+ * Returns a predicate that checks whether a project's index and change list may describe an entry. An undefined catalog
+ * means the whole hub.
+ */
 function ownership(catalogs: Catalogs) {
   const owners = new Map<string, string>()
   for (const { vaultName, entries } of catalogs) for (const { path } of entries) owners.set(path, vaultName)
@@ -99,12 +103,12 @@ function ownership(catalogs: Catalogs) {
     (catalog !== undefined || !hasOwnFolder(catalogs[0], kind))
 }
 
-/** Undefined if the entry's project has no usable index. */
+/** Returns an entry's index data, or undefined if its project has no usable index. */
 export async function indexedEntry(env: string, entry: Entry): Promise<Indexed | undefined> {
   return indexedIn(await readBareIndexes(env), entry)
 }
 
-/** What the index of the entry's project says is shared with it under this id. */
+/** Returns the entry with this id that another project shares with the entry's project, according to the index. */
 export function sharedWith(indexes: Indexes, { kind, id, catalog }: Entry): SharedEntry | undefined {
   const index = catalog && indexes.get(catalog.vaultName)?.index
   return typeof index === 'object' ? index.shared.get(`${kind} ${id}`) : undefined
@@ -112,7 +116,7 @@ export function sharedWith(indexes: Indexes, { kind, id, catalog }: Entry): Shar
 
 export function indexedIn(indexes: Indexes, entry: Entry): Indexed | undefined {
   const { kind, path, catalog, declared, sharedBy } = entry
-  const lookUp = ({ index, catalog: owner }: Published): Indexed | undefined =>
+  const findIn = ({ index, catalog: owner }: Published): Indexed | undefined =>
     typeof index === 'string'
       ? undefined
       : {
@@ -124,10 +128,10 @@ export function indexedIn(indexes: Indexes, entry: Entry): Indexed | undefined {
           project: owner?.project,
         }
   const published = indexes.get(catalog?.vaultName ?? WHOLE_HUB)
-  const own = published && lookUp(published)
+  const own = published && findIn(published)
   if (sharedBy !== undefined) {
     const row = sharedWith(indexes, entry)
-    // Only the owner's index has the DAGs that use it.
+    // DAG usage is unknown for a shared entry, because only the owner's index records it.
     return (
       own && {
         at: Math.min(own.at, row?.checkedAt ?? own.at),
@@ -137,11 +141,14 @@ export function indexedIn(indexes: Indexes, entry: Entry): Indexed | undefined {
     )
   }
   if (own?.row || declared || (catalog && hasOwnFolder(catalog, kind))) return own
-  // The project of an undeclared entry in a common folder is a guess.
-  return Array.from(indexes.values(), lookUp).find((one) => one?.row) ?? own
+  // The project of an undeclared entry in a common folder is only a guess, so search the other indexes too.
+  return Array.from(indexes.values(), findIn).find((one) => one?.row) ?? own
 }
 
-/** While an apply is writing, the parts differ in age. The oldest counts. */
+/**
+ * Merges the parts of an index. While an apply is writing them they can differ in age, so the oldest timestamps are
+ * used.
+ */
 function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boolean, isOfHub: boolean): ProjectIndex {
   const rows = new Map<string, IndexedEntry>()
   for (const { entries } of parts) for (const row of entries) if (isOwn(row)) rows.set(row.path, row)
@@ -152,7 +159,7 @@ function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boole
     usesAt,
     unreadFiles: parts[0]?.unreadFiles,
     computed: parts[0]?.computed,
-    // A team could otherwise put any id before the others.
+    // Trust only the hub's list of missing ids. Otherwise a team could show arbitrary ids to other teams.
     missing: isOfHub ? parts[0]?.missing : undefined,
     rows,
     copies: parts.flatMap(({ copies }) => copies),
@@ -176,7 +183,10 @@ async function readParts(env: string, name: string, folders: Catalog): Promise<I
   return size <= MAX_CATALOG_SIZE && rest.every((part) => part !== undefined) ? [head, ...rest] : 'damaged'
 }
 
-/** A record that Vault refuses to return, or that has no text, counts as an empty text. */
+/**
+ * Reads a stored JSON record. Returns an empty string as `json` if Vault rejects the request or the record contains no
+ * string.
+ */
 async function readRecord(env: string, path: string): Promise<{ json: string; version: number } | undefined> {
   type Stored = { data: { json?: unknown } | null; metadata?: { version: number } }
   const found = await ask<Stored>(env, 'GET', kv('data', path)).catch((error: unknown): Stored | undefined =>

@@ -1,8 +1,9 @@
 /**
- * All entries of one environment, without a request for each. Versions come from the folder's listing where the server
- * has `detailed-metadata`, and otherwise from the index. A bounded number of entries is then checked one by one.
+ * Loads all entries of one environment without sending a request for each. Versions come from the folder listing if the
+ * server supports `detailed-metadata`, and from the index otherwise. A limited number of entries are then checked
+ * individually.
  *
- * Invariant: an item that was not read live has `asOf` or `lacks`.
+ * Invariant: an item that was not read live has `asOf` or `lacks` set.
  */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
@@ -39,44 +40,47 @@ import { expecting, isRefusal } from './request.ts'
 import { ownRights } from './session.ts'
 import { knownSharer, readCopies } from './sharing.ts'
 
-/** How many entries one load checks with requests of their own: one for the metadata, and one for the field names. */
+/**
+ * The maximum number of entries that one load checks individually, with one request for the metadata and one for the
+ * field names.
+ */
 const MAX_CHECKS = 100
-/** In declared entries. */
+/** A hub with more declared entries than this is shown as a preview first. */
 const PREVIEW_ABOVE = 1000
 const NO_COPIES: Copies = new Map()
 
 export interface Item {
   readonly env: string
   entry: Entry
-  /** What `complete` still has to request, or that the person may not read it. */
+  /** The data that `complete` still needs to fetch, or `right` if the user has no permission to read the entry. */
   lacks: 'history' | 'names' | 'copies' | 'right' | undefined
-  /** From the index it has only the newest version. */
+  /** Contains only the newest version if it comes from the index. */
   history?: History | undefined
-  /** When `history` was true, if it comes from the index or from an earlier request. */
+  /** When `history` was last known to be current. Set only if it comes from the index or from an earlier request. */
   asOf?: number | undefined
   loss?: string | undefined
-  /** Those of its copies whose metadata is known. */
+  /** The entry's copies whose metadata is known. */
   copies?: Copies | undefined
-  /** Undefined if its project has no usable index. */
+  /** The entry's index data. Undefined if its project has no usable index. */
   indexed?: Indexed | undefined
   readonly sources: Pick<Inventory, 'catalogs' | 'indexes'>
 }
 
 export interface Inventory {
-  /** As applied, because writes follow them. `items` may have newer declarations. */
+  /** The catalogs as last applied, which is what writes use. `items` may reflect newer declarations. */
   readonly catalogs: Catalogs
-  /** Those of the projects in which the person may add entries. */
+  /** The catalogs of the projects in which the user can add entries. */
   readonly writable: readonly Catalog[]
   readonly items: readonly Item[]
-  /** False if a folder may not be listed. Its undeclared entries are then known only from the index. */
+  /** False if a folder could not be listed. Its undeclared entries are then known only from the index. */
   readonly isWhole: boolean
-  /** No folder is listed yet, and no entry is checked. */
+  /** True if the items come only from the catalogs and indexes, before any folder is listed or any entry is checked. */
   readonly isPreview: boolean
-  /** The folders whose listing was refused for another reason than a missing permission. */
+  /** The folders that could not be listed for a reason other than permissions. */
   readonly unlisted: readonly string[]
-  /** What was ignored in the catalogs, as sentences. */
+  /** Warnings about ignored content in the catalogs. */
   readonly ignored: readonly string[]
-  /** The declarations are those of the last apply, and plenum.yaml may have changed since. */
+  /** True if the declarations come from the last apply, so plenum.yaml may have changed since. */
   readonly isAsApplied: boolean
   readonly indexes: Indexes
   readonly readAt: number
@@ -87,7 +91,10 @@ type Preview = (inventory: Inventory) => void
 const PRELOAD_KEPT_FOR = 2000
 const preloaded = new WeakMap<object, { readonly first: Promise<Inventory>; readonly reading: Promise<Inventory> }>()
 
-/** The next `readInventory` takes this result, so that choosing the first screen costs that screen no time. */
+/**
+ * Starts loading an inventory. The next `readInventory` reuses the result, so that choosing the first screen does not
+ * delay that screen.
+ */
 export function preloadInventory(env: string): Promise<Inventory> {
   const memory = memoryOf(env)
   let preview: Preview | undefined
@@ -99,7 +106,10 @@ export function preloadInventory(env: string): Promise<Inventory> {
   return reading
 }
 
-/** For a large hub, `preview` first gets what the indexes say, because listing thousands of entries takes a while. */
+/**
+ * Reads an environment's inventory. For a large hub, first calls `preview` with the data from the indexes, because
+ * listing thousands of entries is slow.
+ */
 export function readInventory(env: string, preview?: Preview): Promise<Inventory> {
   const started = preloaded.get(memoryOf(env))
   preloaded.delete(memoryOf(env))
@@ -116,7 +126,7 @@ async function readAll(env: string, preview: Preview | undefined): Promise<Inven
     writableOf(env, applied),
     readBareIndexes(env),
     isLarge ? undefined : listFolders(env, applied),
-    // Parsing a large plenum.yaml would hold up the list.
+    // Read the current plenum.yaml only for a small hub, because parsing a large file would delay the list.
     isLocal && isSmall ? withCurrentDeclarations(env, applied) : undefined,
   ])
   const catalogs = current?.catalogs ?? applied
@@ -140,7 +150,7 @@ async function readAll(env: string, preview: Preview | undefined): Promise<Inven
   })
   if (isLarge && [...bare.values()].every(({ catalog, index }) => !catalog || typeof index !== 'string')) {
     preview(inventoryOf(bare, foldersOf(catalogs)))
-    // The requests below would compete with drawing the preview.
+    // Yield first, so that the requests below do not delay rendering the preview.
     await pause(0)
   }
   const [indexes, folders] = await Promise.all([readIndexes(env), early ?? listFolders(env, catalogs)])
@@ -208,7 +218,7 @@ function isIn(folders: ReadonlySet<string>, { id, path }: Entry): boolean {
   return folders.has(path.slice(0, -id.length - 1))
 }
 
-/** By path: what is shared with the person's projects by those that they cannot see. */
+/** Returns, by path, the entries shared with the user's projects by projects that the user cannot see. */
 function sharedEntries({ catalogs, indexes }: Item['sources']): Map<string, Entry> {
   const open = new Set(catalogs.map(({ project }) => project))
   const entries = [...indexes.values()].flatMap(({ catalog, index }) =>
@@ -221,11 +231,13 @@ function sharedEntries({ catalogs, indexes }: Item['sources']): Map<string, Entr
   return new Map(entries.map((entry) => [entry.path, entry]))
 }
 
-/** What the listings say about these copies: their metadata, or undefined for one that does not exist. */
+/**
+ * Looks up `copies` in the folder listings. Maps each path to its metadata, or to undefined if the copy does not exist.
+ */
 function copiesIn(folders: readonly Folder[], copies: ReadonlySet<string>): Map<string, Metadata | undefined> {
   const known = new Map<string, Metadata | undefined>()
   for (const { path, listed, catalog } of copies.size === 0 ? [] : folders) {
-    // While teams are moving, the listing of a common folder skips the copies.
+    // With `teams: moving`, the listing of a common folder omits the copies.
     if (typeof listed === 'string' || catalog.teams !== 'apart') continue
     const names = new Map(listed)
     for (const copy of copies) {
@@ -237,7 +249,7 @@ function copiesIn(folders: readonly Folder[], copies: ReadonlySet<string>): Map<
   return known
 }
 
-/** A project is judged by a name that no policy singles out. */
+/** Returns the projects in which the user can create entries. Tests a placeholder name that no policy mentions. */
 async function writableOf(env: string, catalogs: Catalogs): Promise<Catalog[]> {
   const pathsOf = (catalog: Catalog) =>
     KINDS.map((kind) => kv('data', `${folderOf(catalog, kind)}/${catalog.newIds ?? ''}~`))
@@ -245,7 +257,10 @@ async function writableOf(env: string, catalogs: Catalogs): Promise<Catalog[]> {
   return catalogs.filter((catalog) => pathsOf(catalog).some((path) => may('create', path)))
 }
 
-/** The entries of a folder that cannot be listed. */
+/**
+ * Returns the known entries of a folder that cannot be listed, from the indexes, the change lists and this tab's
+ * writes.
+ */
 function knownIn({ kind, catalog, path }: Folder, indexes: Indexes, written: readonly Entry[]): Entry[] {
   const named = [...indexes.values()].flatMap(({ index, changed }) => [
     ...(typeof index === 'string' ? [] : index.rows.values()),
@@ -262,7 +277,7 @@ function place(item: Item, history: History | undefined, isIndexed = false): voi
   const { catalogs, indexes } = item.sources
   if (!entry.declared && entry.sharedBy === undefined && !hasOwnFolder(catalogs[0], entry.kind))
     item.entry = { ...entry, catalog: projectOf(catalogs, entry.id, history) }
-  // Only a history from Vault, and not from an index, tells a copy from a team's own entry.
+  // Distinguishing a copy from a team's own entry needs the history from Vault. The history in an index is not enough.
   if (!entry.declared && catalogs[0].teams === 'apart' && history && !isIndexed) {
     const owner = ownerOfCopy(entry, history)
     const isOwn =
@@ -274,7 +289,7 @@ function place(item: Item, history: History | undefined, isIndexed = false): voi
   item.indexed = indexedIn(indexes, item.entry)
 }
 
-/** Takes the version from the index or from an earlier request, whichever is newer. */
+/** Fills in an item's version from the index or from an earlier request, whichever is newer. */
 function recall(item: Item, changed: ReadonlySet<string>, isListed: boolean): void {
   place(item, undefined)
   const { env, entry, indexed } = item
@@ -282,14 +297,14 @@ function recall(item: Item, changed: ReadonlySet<string>, isListed: boolean): vo
     indexed?.row && !changed.has(entry.path) ? { history: indexedHistory(indexed), at: indexed.at } : undefined
   const earlier = memoryOf(env).histories.get(entry.path)
   const known = earlier && earlier.at > (indexed?.at ?? 0) ? earlier : published
-  // A listed name was created after it was found missing.
+  // If the entry is listed now but was missing before, it has been created since, so the cached result is out of date.
   if (known === undefined || (isListed && known.history === undefined)) return
   learn(item, known.history, known === published)
   item.asOf = Math.min(known.at, item.asOf ?? Infinity)
   if (known === earlier) compareWithIndex(item)
 }
 
-/** For an item whose history was requested after the index was published. */
+/** Records whether the index is out of date for an item whose history was read after the index was published. */
 function compareWithIndex(item: Item): void {
   const { env, entry, history, indexed, copies = NO_COPIES } = item
   const published = indexed?.row && indexedHistory(indexed)
@@ -319,7 +334,10 @@ function learn(item: Item, history: History | undefined, isIndexed = false): voi
   if (history?.state === 'there') recallCopies(item, history)
 }
 
-/** A copy that no listing describes is known from an earlier request or from the index, or has to be requested. */
+/**
+ * Fills in the copies that no listing covers, from an earlier request or from the index. Otherwise marks them as still
+ * to be fetched.
+ */
 function recallCopies(item: Item, history: History): void {
   const { env, entry, indexed } = item
   for (const path of entry.declared?.copies ?? []) {
@@ -333,7 +351,10 @@ function recallCopies(item: Item, history: History): void {
   }
 }
 
-/** Most urgent first. Without an index only the copies are due, which would otherwise be counted as entries. */
+/**
+ * Returns the items to check individually, most urgent first. Without an index, only changed entries and copies are
+ * checked. An unchecked copy would be counted as an entry.
+ */
 function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalogs: Catalogs): Item[] {
   const copies = new Set(catalogs.flatMap(({ entries }) => entries.flatMap((entry) => entry.copies ?? [])))
   const urgency = (item: Item): number => {
@@ -361,12 +382,12 @@ export function isIncomplete({ lacks }: Item): boolean {
   return lacks !== undefined && lacks !== 'right'
 }
 
-/** Whether `complete` would request anything. */
+/** Returns whether `complete` has anything to fetch for this item. */
 export function isUnconfirmed(item: Item): boolean {
   return isIncomplete(item) || item.asOf !== undefined
 }
 
-/** Undefined also for an item that was not checked: see `lacks` and `asOf`. */
+/** Returns an item's problem, if any. Also returns undefined if the item was not checked (see `lacks` and `asOf`). */
 export function attentionTo(item: Item): Attention | undefined {
   const { env, entry, history, loss, lacks, indexed, copies = NO_COPIES, sources } = item
   if (lacks === 'history' || lacks === 'right') return undefined
@@ -381,13 +402,13 @@ export function attentionTo(item: Item): Attention | undefined {
   }
 }
 
-/** Requests what the item lacks, or knows only from the index. */
+/** Fetches the data that an item is missing or has only from the index. */
 export async function complete(item: Item): Promise<void> {
   const { env, entry } = item
   try {
     const isOld = item.lacks === 'history' || item.asOf !== undefined
     const current = isOld ? await readHistory(env, entry.path) : item.history
-    // After the original, because a write reaches the copies last.
+    // Read the copies after the original, because a write updates the copies last.
     if (current?.state === 'there' && entry.declared?.copies?.length)
       item.copies = await readCopies(env, entry.declared.copies)
     learn(item, current)

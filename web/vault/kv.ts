@@ -1,4 +1,6 @@
-/** Requests to the KV engine. Only `readValues` gets a secret, so the audit log tells who has seen one. */
+/**
+ * Requests to the KV engine. Only `readValues` reads secret values, so the audit log shows exactly who has seen one.
+ */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 import type { KvMount, KvState } from '../../src/core/store/index.ts'
@@ -15,7 +17,7 @@ import { expecting, type Method, RACE, Refusal } from './request.ts'
 import { ask, sessions } from './session.ts'
 import { site } from './site.ts'
 
-/** A browser opens no more connections to one server. */
+/** The maximum number of parallel requests. Browsers open at most six connections per server. */
 export const AT_ONCE = 6
 
 export interface Metadata extends WireSettings {
@@ -35,14 +37,15 @@ export function kv(
   return `${site.mount}/${api}/${path}`
 }
 
-/** Undefined for a path that never had a version. */
+/** Converts KV metadata to a history. Returns undefined if the path never had a version. */
 export function historyOf(metadata: Metadata | undefined): History | undefined {
   const marks = metadata?.custom_metadata ?? {}
   const stored = Object.entries(metadata?.versions ?? {}).reverse()
   const parse = ([key, one]: (typeof stored)[number]): Version => {
     const [version, at] = [Number(key), Date.parse(one.created_time)]
     const deleted = { action: 'delete', version, at: Date.parse(one.deletion_time) } as const
-    // With `delete_version_after` the time lies ahead. The margin is for a browser whose clock is behind.
+    // With `delete_version_after`, the deletion time is in the future. The 5-minute margin allows for a browser clock
+    // that is behind.
     const isDeleted = deleted.at < Date.now() + 300_000
     return {
       ...versionOf({
@@ -62,7 +65,8 @@ export function historyOf(metadata: Metadata | undefined): History | undefined {
     stored[0] && {
       ...parse(stored[0]),
       marks,
-      // The list has thousands of histories, and needs only the newest version of each.
+      // Parse older versions lazily: the entry list has thousands of histories and needs only the newest version of
+      // each.
       get versions() {
         return (versions ??= stored.map(parse))
       },
@@ -85,7 +89,7 @@ function written(at: number, actor: string | undefined, reported: ChangeRecord |
   return { at, by: describeAuthor(`plenum-${site.hub}-`, withoutMount(by), reported) || undefined, reported }
 }
 
-/** Vault puts the name of the auth mount before a person's. */
+/** Removes the auth mount prefix that Vault adds to a user's name. */
 function withoutMount(name: string | null): string | null {
   return name?.startsWith(`${site.userpass}-`) === true ? name.slice(site.userpass.length + 1) : name
 }
@@ -108,7 +112,7 @@ export async function readNames(env: string, path: string, version: Version | un
   return [...fieldsOf(subkeys).keys()]
 }
 
-/** Version 0 is the current one. */
+/** Reads an entry's values. Version 0 means the current version. */
 export async function readValues(env: string, path: string, version = 0): Promise<JsonObject> {
   return (
     await ask<{ data: JsonObject }>(env, 'GET', kv('data', path), { query: { version: String(version) }, exact: true })
@@ -117,14 +121,17 @@ export async function readValues(env: string, path: string, version = 0): Promis
 
 const FAILURES = { race: 'conflict', denied: 'denied', away: 'lost' } as const
 
-/** The KV engine of an environment, for `core/store`. After a failure the person decides whether to try again. */
+/**
+ * Adapts an environment's KV engine for `core/store`. Failed requests are not resent: the user decides whether to
+ * retry.
+ */
 export function kvMount(env: string): KvMount {
   const post = (api: 'metadata' | 'delete' | 'undelete', path: string, body: Json) =>
     ask(env, 'POST', kv(api, path), { body })
   const write = async (method: Method, path: string, data: JsonObject, cas: number) => {
     const body = { data, options: { cas } }
-    const answer = await ask<{ version: number; created_time: string }>(env, method, kv('data', path), { body })
-    return { version: answer.version, createdAt: Date.parse(answer.created_time) }
+    const response = await ask<{ version: number; created_time: string }>(env, method, kv('data', path), { body })
+    return { version: response.version, createdAt: Date.parse(response.created_time) }
   }
   return {
     patchesMarks: true,
@@ -155,7 +162,7 @@ export function kvMount(env: string): KvMount {
   }
 }
 
-/** People may read a change list, but not its metadata. */
+/** Reads a change list with a single data request, because users cannot read its metadata. */
 async function readChangeList(env: string, path: string): ReturnType<KvMount['readValue']> {
   const found = await ask<{ data: JsonObject; metadata: { version: number } }>(env, 'GET', kv('data', path)).catch(
     expecting('absent'),

@@ -1,19 +1,25 @@
-/** The actions of a local `plenum ui`: what a browser cannot do itself. They run with the person's token. */
+/** Calls a local `plenum ui` to run actions that a browser cannot perform. They run with the user's token. */
 import { parseJsonText } from '../../src/airflow/connection.ts'
 import { type LocalActions, type UiEnvironment, VAULT_ID_HEADER } from '../../src/hub/ui-format.ts'
 import { Refusal } from './request.ts'
 import { ask, sessions } from './session.ts'
 import { site, vaultIdOf } from './site.ts'
 
-/** False on a server for a company. Show the command there instead. */
+/**
+ * Whether a local `plenum ui` serves the web UI. If false, as on a company's shared server, show the equivalent command
+ * instead of an action.
+ */
 export const isLocal = site.localOrigins?.includes(location.origin) === true
 
-/** Undefined unless the environment is embedded and served by a local `plenum ui`. */
+/**
+ * Returns the state of an environment's local store. Undefined unless the environment is embedded and served by a local
+ * `plenum ui`.
+ */
 export function localStoreOf(env: string): UiEnvironment['store'] {
   return isLocal ? site.environments.find(({ name }) => name === env)?.store : undefined
 }
 
-/** Aborting `signal` also stops the action. */
+/** Runs an action in the local `plenum ui`. Aborting `signal` also stops the action on the server. */
 export async function runLocally<Name extends keyof LocalActions>(
   env: string,
   action: Name,

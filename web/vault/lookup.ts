@@ -1,6 +1,6 @@
 /**
- * Airflow's lookup, step by step. With permission to create a secret ID for Airflow's role, it makes Airflow's own
- * requests. Otherwise it checks the role's policy and the field names.
+ * Reproduces Airflow's lookup step by step. If the user can create a secret ID for Airflow's role, it sends the same
+ * requests as Airflow. Otherwise it checks the role's policy and the field names.
  */
 import { aclOf, grantedBy } from '../../src/core/access/rights.ts'
 import type { JsonObject } from '../../src/airflow/connection.ts'
@@ -27,7 +27,7 @@ export interface LookupStep {
   readonly text: string
 }
 
-/** `unseen`: the person may not look where Airflow does. */
+/** `unseen` means that the user cannot read the path that Airflow uses. */
 type Outcome =
   | { readonly is: 'absent' | 'forbidden' | 'unseen' | 'locked-out' }
   | { readonly is: 'found'; readonly version: number; readonly loss: string | undefined }
@@ -35,17 +35,17 @@ type Outcome =
 export interface Lookup {
   readonly outcome: Outcome
   readonly steps: readonly LookupStep[]
-  /** Whether these were Airflow's own requests. */
+  /** Whether the lookup sent the same requests as Airflow, logged in with Airflow's role. */
   readonly isExact: boolean
-  /** The project whose task asks. */
+  /** The project whose task performs the lookup. */
   readonly asker: Catalog
-  /** The entry of this id in any project, if the person may see it. */
+  /** The entry with this id in any project, if the user can see it. */
   readonly seen: Seen | undefined
-  /** Whether the person may write that entry. */
+  /** Whether the user can write the entry in `seen`. */
   readonly mayWrite: boolean
-  /** Why the task may not get the value of the original. */
+  /** A sharing problem that may give the task a different value than the original entry has. */
   readonly issue?: Attention | undefined
-  /** The ids that could have been meant. */
+  /** Existing ids, used to suggest a correction. */
   readonly others: readonly string[]
 }
 
@@ -54,13 +54,13 @@ interface Question {
   readonly kind: ObjectKind
   readonly id: string
   readonly project: string
-  /** False when the page was only opened, which must not read a value. */
+  /** False if the user only opened the screen and did not submit the form. No value may be read in that case. */
   readonly mayRead: boolean
 }
 
 const TEXTS = {
   absent: 'Not found (404).',
-  forbidden: 'Permission denied (403). Airflow tries no other folder.',
+  forbidden: 'Permission denied (403). Airflow does not try another folder.',
   unseen: 'You have no access to this path.',
   'locked-out': 'Vault rejected the login.',
 }
@@ -72,7 +72,7 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
   const original = own?.history && own.entry.sharedBy === undefined ? own : await find()
   const seen = original?.entry.declared || !own?.history ? original : own
   const data = seen && kv('data', seen.entry.path)
-  // An id that is shared with the team cannot be added.
+  // A team cannot create an entry with an id that another project shares with it.
   const sharer = seen && (seen.entry.sharedBy ?? (seen.history ? undefined : await findSharer(env, seen.entry)))
   const mayWrite = data !== undefined && sharer === undefined && (await ownRights(env, [data]))('update', data)
   const asker =
@@ -131,12 +131,12 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
     })
     if (outcome.is !== 'absent') break
   }
-  // Finding nothing in the team's own folder is no failure if the shared one is next.
+  // A miss in the team's own folder is not a failure if Airflow goes on to try the shared folder.
   if (asked.length > 1 && outcome.is !== 'absent' && steps[1])
     steps[1] = {
       ...steps[1],
       state: 'passed',
-      text: 'The team has none of its own, so Airflow tries the shared folder.',
+      text: 'Not in the team’s own folder, so Airflow tries the shared folder.',
     }
   if (outcome.is === 'found') {
     const valid = isExact
@@ -175,7 +175,10 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
   }
 }
 
-/** Returns undefined if the person may not, or the role is no AppRole, and null if Vault refuses the login. */
+/**
+ * Logs in with an AppRole and returns the token. Returns undefined if the user lacks permission or the role is not an
+ * AppRole, and null if Vault rejects the login.
+ */
 async function signInAs(env: string, role: string): Promise<string | null | undefined> {
   const path = `${ROLES}/${role}/secret-id`
   if (!(await ownRights(env, [path]))('update', path)) return undefined
@@ -188,10 +191,10 @@ async function signInAs(env: string, role: string): Promise<string | null | unde
       expecting('denied'),
     ))
   if (!named || !made) return undefined
-  const answer = await send(env, 'POST', `auth/${AUTH_MOUNT}/login`, {
+  const response = await send(env, 'POST', `auth/${AUTH_MOUNT}/login`, {
     body: { role_id: named.role_id, secret_id: made.secret_id },
   }).catch(expecting('denied', 'refused'))
-  return answer ? tokenOf(answer) : null
+  return response ? tokenOf(response) : null
 }
 
 async function askAsAirflow(env: string, entry: Entry, token: string): Promise<Outcome> {

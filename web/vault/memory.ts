@@ -1,8 +1,11 @@
-/** What this tab has learned about entries since the sign-in, so that the list never falls back to an older index. No values. */
+/**
+ * Caches what this tab has read about entries since sign-in, so that the list never falls back to an older index.
+ * Contains no values.
+ */
 import type { Entry, History, Version } from '../model/entry.ts'
 import { sessions } from './session.ts'
 
-/** The maps are by path. */
+/** The cache for one environment. All maps are keyed by path. */
 interface Memory {
   readonly histories: Map<string, { readonly history: History | undefined; readonly at: number }>
   /** The result of checking the field names of one version. */
@@ -12,7 +15,7 @@ interface Memory {
 
 const memories = new Map<string, { readonly token: string | undefined; readonly memory: Memory }>()
 
-// The next person to sign in may have fewer permissions.
+// Clear the cache when the session changes, because the next user may have fewer permissions.
 addEventListener('session', () => {
   for (const [env, { token }] of memories) if (sessions.get(env)?.token !== token) memories.delete(env)
 })
@@ -23,7 +26,7 @@ export function memoryOf(env: string): Memory {
   return memory
 }
 
-/** The list then shows and checks the entry, even if the change list could not be written. */
+/** Records a write, so that the list shows and checks the entry even if the change list could not be updated. */
 export function rememberWrite(env: string, entry: Entry): void {
   const { histories, written } = memoryOf(env)
   histories.delete(entry.path)

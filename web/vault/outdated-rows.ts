@@ -1,13 +1,13 @@
 /**
- * The paths at which Vault was found to differ from the index. They are kept in `sessionStorage` until sign-out and
- * requested on every load, so that a reload does not bring back what the index says.
+ * Tracks the paths where Vault differs from the index. They are stored in `sessionStorage` until sign-out and fetched
+ * on every load, so that a reload does not show stale index data again.
  */
 import { sessions } from './session.ts'
 import { ENVIRONMENTS, vaultIdOf } from './site.ts'
 import { readStored, store } from './tab-storage.ts'
 
 const KEY = 'plenum-outdated'
-/** For each environment. */
+/** The maximum number of paths per environment. */
 const MAX_PATHS = 1000
 
 const stored = readStored(KEY)

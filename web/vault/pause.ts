@@ -1,4 +1,4 @@
-/** The browser's counterpart of `setTimeout` from `node:timers/promises`. */
+/** The browser equivalent of `setTimeout` from `node:timers/promises`. */
 export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms))
 }

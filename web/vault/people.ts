@@ -1,4 +1,4 @@
-/** Lists people and plans changes of their access with the steps of `plenum people`, as the signed-in person. */
+/** Lists users and plans access changes as the signed-in user, with the same steps as `plenum people`. */
 import { CommandError } from '../../src/base/findings/failure.ts'
 import { unlessDenied } from '../../src/core/apply/index.ts'
 import { newEvent, type Revocation } from '../../src/core/backups/revocation-events.ts'
@@ -23,7 +23,7 @@ export interface Warning {
 }
 
 export interface PeoplePlan extends PersonPlan {
-  /** Grows while the steps are taken. */
+  /** Running the plan's steps can append more warnings. */
   readonly warnings: readonly Warning[]
 }
 
@@ -47,7 +47,10 @@ async function peopleVault(env: string, warnings: Warning[] = []): Promise<Peopl
   }
 }
 
-/** `people` and `signedIn` are `hidden` without the permission to list them. */
+/**
+ * Loads the data for the People screen. `people` and `signedIn` are `hidden` if the user has no permission to list
+ * them.
+ */
 export async function readPeopleScreen(env: string) {
   const at = await peopleVault(env)
   const anyUser = `auth/${site.userpass}/users/~`
@@ -70,7 +73,7 @@ export async function readPeopleScreen(env: string) {
   }
 }
 
-/** Changes nobody's access. */
+/** Plans an access change without applying it. */
 export async function planRequest(env: string, request: PeopleRequest): Promise<PeoplePlan> {
   const warnings: Warning[] = []
   const at = await peopleVault(env, warnings)
@@ -94,11 +97,14 @@ export async function planRequest(env: string, request: PeopleRequest): Promise<
 
 function refuseAdministrator(_: unknown, name: string): never {
   throw new CommandError('people-needs-administrator', `${name} is a cluster administrator`, {
-    hint: 'their tokens and invite links are found in the audit log, which the web UI cannot read',
+    hint: 'finding their tokens and invite links requires the audit log, which the web UI cannot read',
   })
 }
 
-/** Unlike the command, it also logs if Vault knows of no backup: a browser cannot ask the machine that takes them. */
+/**
+ * Adds a removal to the revocation log in Vault. Unlike the CLI, it does so even if Vault has no record of a backup,
+ * because a browser cannot check the machine that makes the backups.
+ */
 async function logRemoval(env: string, at: PeopleVault, removal: Revocation, command: string): Promise<void> {
   const { client, observer } = at
   const hub = { name: site.hub, vault: { mount: site.mount } }
@@ -109,16 +115,16 @@ async function logRemoval(env: string, at: PeopleVault, removal: Revocation, com
       observer,
       `the removal is not in the revocation log, so restoring a backup would undo it. ${messageOf(error)}`,
       removal.kind === 'removed-person'
-        ? `record it with \`${command}\`, although that no longer finds the person`
+        ? `run \`${command}\` to record it, even though the user no longer exists`
         : `after a restore, run \`${command}\``,
     )
   }
-  // If that cannot be read, there may be backups.
+  // If the backup state cannot be read, assume that backups exist.
   const state = await readSecret(client, site.mount, statePath(hub)).catch(() => undefined)
   if (state?.kind !== 'absent')
     warn(
       observer,
-      'the removal is recorded in Vault, but not yet beside the backups. If Vault is lost before the next backup, a restore would undo it',
-      `run \`plenum backup -e ${env}\` to record it there now`,
+      'the removal is recorded in Vault, but not yet in the backup location. If Vault is lost before the next backup, a restore would undo the removal',
+      `run \`plenum backup -e ${env}\` to record the removal with the backups now`,
     )
 }

@@ -1,4 +1,7 @@
-/** A local `plenum ui` publishes the indexes while the browser opens. The event `published` says that it has finished. */
+/**
+ * Waits for a local `plenum ui` to publish the indexes, which it does while the browser opens. Fires the `published`
+ * event when it has finished.
+ */
 import type { UiHub } from '../../src/hub/ui-format.ts'
 import { pause } from './pause.ts'
 import { forgetCatalogs } from './read-catalogs.ts'
@@ -16,7 +19,7 @@ export async function awaitPublishing(): Promise<void> {
   if (!isRunning) return
   do {
     await pause(POLL_MS)
-    // If plenum ui has stopped, the screens report that as they load again.
+    // Ignore failures. If `plenum ui` has stopped, the screens report that when they reload.
     const [now] = await Promise.allSettled([fetch('/ui/hub.json').then((one) => one.json() as Promise<UiHub>)])
     isRunning = now.status === 'fulfilled' && now.value.isPublishing === true
   } while (isRunning)

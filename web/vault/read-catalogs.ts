@@ -1,6 +1,6 @@
 /**
- * Reads the catalogs that the person may read. With teams apart each is written by its team, so the folders and names come
- * from plenum.yaml, and a catalog that cannot be used costs only its own project.
+ * Reads the catalogs that the user has access to. With `teams: apart` each team writes its own catalog, so folders and
+ * names are taken from plenum.yaml instead, and an unusable catalog affects only its own project.
  */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { abridged } from '../../src/base/text/plural.ts'
@@ -23,11 +23,14 @@ import { site } from './site.ts'
 
 interface Read {
   readonly catalogs: Catalogs
-  /** What was ignored, as a sentence for each project's name in Vault. */
+  /** A warning for each project whose catalog was partly or wholly ignored, keyed by the project's name in Vault. */
   readonly ignored: ReadonlyMap<string, string>
 }
 
-/** Long enough for the requests of one screen, and short enough to show an apply. */
+/**
+ * How long catalogs are cached: long enough for one screen's requests, and short enough for an apply to show up
+ * quickly.
+ */
 const KEPT_FOR = 5000
 const recent = new WeakMap<object, Promise<Read>>()
 
@@ -39,7 +42,7 @@ export async function readIgnored(env: string): Promise<Read['ignored']> {
   return (await readRecent(env)).ignored
 }
 
-/** The next read goes to Vault, for the indexes too. */
+/** Clears the cached catalogs and indexes, so that the next read goes to Vault. */
 export function forgetCatalogs(env: string): void {
   recent.delete(sessions.get(env) ?? {})
 }
@@ -78,7 +81,7 @@ async function readAll(env: string): Promise<Read> {
   )
   const ignored = new Map<string, string>()
   const report = (name: string, problem: string) =>
-    ignored.set(name, `The catalog of ${projectOf(name)} in ${env} ${problem}. ${applyCommand(env)} writes it again.`)
+    ignored.set(name, `The catalog of ${projectOf(name)} in ${env} ${problem}. Run ${applyCommand(env)} to rewrite it.`)
   const skip = (name: string, error: unknown): never[] => {
     if (!(error instanceof CatalogError)) throw error
     report(name, `${error.message}. That project is not shown`)
@@ -94,7 +97,7 @@ async function readAll(env: string): Promise<Read> {
       const place = { ...hub, vault: foldersOf(stored), vaultName, project: projectOf(vaultName) }
       const { catalog, ignored: dropped } = trustCatalog(one, place)
       if (dropped.length > 0)
-        report(vaultName, `names what is invalid or outside its folders. Ignored: ${abridged(dropped, 3)}`)
+        report(vaultName, `contains items that are invalid or outside its folders. Ignored: ${abridged(dropped, 3)}`)
       return [catalog]
     } catch (error) {
       return skip(vaultName, error)
@@ -106,7 +109,10 @@ async function readAll(env: string): Promise<Read> {
 
 type Named = StoredCatalog & Pick<Catalog, 'vaultName'>
 
-/** None for a removed project, whose catalog is deleted and still listed. @throws {CatalogError} */
+/**
+ * Reads a project's catalog. Returns an empty list for a removed project, whose deleted catalog is still listed.
+ * @throws {CatalogError}
+ */
 async function readStored(env: string, vaultName: string): Promise<Named[]> {
   let size = 0
   const read = async (part: number) => {
@@ -127,7 +133,7 @@ async function readStored(env: string, vaultName: string): Promise<Named[]> {
   const parts = [head]
   while (parts.length < head.parts) {
     const next = await read(parts.length + 1)
-    if (next === undefined) throw new CatalogError('lacks a part')
+    if (next === undefined) throw new CatalogError('is incomplete')
     parts.push(next)
   }
   return [{ ...head, vaultName, entries: parts.flatMap(({ entries }) => entries) }]
@@ -138,8 +144,9 @@ export function projectOf(vaultName: string): string {
 }
 
 /**
- * The mode that was applied in this environment, which may lag behind plenum.yaml. Teams write catalogs only while they
- * are apart, so a claim that they are is true. They are not while the policy that reads for all teams exists.
+ * Returns the `teams:` mode applied in this environment, which may lag behind plenum.yaml. A catalog that says `apart`
+ * is trusted, because teams can write catalogs only in that mode. Any other claim is verified: teams are not isolated
+ * while Airflow's hub-wide read policy exists.
  */
 async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['teams']> {
   if (stored.some(({ teams }) => teams === 'apart')) return 'apart'
@@ -149,9 +156,14 @@ async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['
   return common === undefined ? 'apart' : claimed
 }
 
-/** With the hub.json of an earlier release, folders count only if no catalog contradicts them. */
+/**
+ * Returns the hub's Vault folders. The hub.json of an earlier release does not include them, so they are then taken
+ * from the catalogs, which must all agree.
+ */
 function foldersOf([first, ...rest]: readonly Named[]): Catalog['vault'] {
   if (site.layout !== undefined) return site.layout.vault
   if (first && rest.every(({ vault }) => JSON.stringify(vault) === JSON.stringify(first.vault))) return first.vault
-  throw new Error('The catalogs name different folders. Save /ui/hub.json again from a running plenum ui.')
+  throw new Error(
+    'The catalogs specify different Vault folders. Save a new copy of /ui/hub.json from a running plenum ui.',
+  )
 }

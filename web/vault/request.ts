@@ -1,4 +1,7 @@
-/** One request to the Vault of an environment. A failure becomes a `Refusal`, whose message says what to do. */
+/**
+ * Sends one request to an environment's Vault. A failure is thrown as a `Refusal`, whose message tells the user what to
+ * do.
+ */
 import { parseJsonText } from '../../src/airflow/connection.ts'
 import { exactJsonText, type Json, parseExactJson } from '../../src/base/sensitive/index.ts'
 import { VAULT_ID_HEADER } from '../../src/hub/ui-format.ts'
@@ -6,7 +9,10 @@ import { site, vaultIdOf } from './site.ts'
 
 export type Method = 'GET' | 'LIST' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
 
-/** `away`: Vault is sealed, slow or gone, and it is worth asking again. `ended`: the token has. */
+/**
+ * Why a request failed. `away`: Vault is sealed, slow or unreachable, so a retry may succeed. `ended`: the token has
+ * expired.
+ */
 type Reason = 'absent' | 'denied' | 'ended' | 'race' | 'away' | 'refused'
 
 export class Refusal extends Error {
@@ -25,7 +31,7 @@ export function isRefusal(error: unknown, ...reasons: Reason[]): boolean {
   return error instanceof Refusal && reasons.includes(error.reason)
 }
 
-/** For `catch`: these refusals are answers, and give `undefined`. */
+/** Returns a `catch` handler that turns failures with these reasons into `undefined` and rethrows all others. */
 export function expecting(...reasons: Reason[]): (error: unknown) => undefined {
   return (error) => {
     if (!isRefusal(error, ...reasons)) throw error
@@ -36,9 +42,9 @@ export interface Sending {
   readonly token?: string
   readonly body?: Json | undefined
   readonly query?: Readonly<Record<string, string>> | undefined
-  /** Asks for a single-use token in place of the response, which is valid for this long. */
+  /** Wraps the response in a single-use token that is valid for this many seconds. */
   readonly wrapSeconds?: number | undefined
-  /** Numbers of the answer keep their text, so that `1.0` is written back as `1.0`. */
+  /** Preserves the exact text of numbers in the response, so that `1.0` is written back as `1.0`. */
   readonly exact?: boolean
 }
 
@@ -47,7 +53,7 @@ export interface Answer<Data> {
   readonly auth?: { readonly client_token: string; readonly lease_duration: number } | null
 }
 
-export const RACE = 'Somebody else wrote it meanwhile. Look at it again.'
+export const RACE = 'Someone else changed this entry in the meantime. Reopen it and try again.'
 
 const PATIENCE = 20_000
 const CAPABILITY = {
@@ -67,7 +73,7 @@ export async function send<Data>(
 ): Promise<Answer<Data>> {
   const { token, body, query, exact, wrapSeconds } = sending
   const segments = path.split('/')
-  // The browser would resolve these, and a link could then aim the token at any path.
+  // The browser would normalize these segments, which would let a crafted link send the token to any path.
   if (segments.some((one) => /^\.{0,2}$/.test(one)))
     throw new Refusal('refused', 'A name cannot be empty, "." or "..".')
   const search = new URLSearchParams(method === 'LIST' ? { list: 'true' } : query).toString()
@@ -90,32 +96,33 @@ export async function send<Data>(
       signal: AbortSignal.timeout(PATIENCE),
     },
   )
-    .then(async (answer) => ({ status: answer.status, text: await answer.text() }))
+    .then(async (response) => ({ status: response.status, text: await response.text() }))
     .catch((error: unknown) => {
       throw new Refusal(
         'away',
         error instanceof DOMException
-          ? `The Vault of ${env} did not answer within ${PATIENCE / 1000} s. Try again.`
-          : 'The server of this page does not answer. Check your network, and that plenum ui still runs.',
+          ? `Vault in ${env} did not respond within ${PATIENCE / 1000} s. Try again.`
+          : 'The web UI’s server is not responding. Check your network, and that plenum ui is still running.',
       )
     })
   const json: unknown = parseJsonText(text || '{}')?.value
   if (status < 300 && json !== undefined) return (exact ? parseExactJson(text) : json) as Answer<Data>
-  const said = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? ''
+  const errorText = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? ''
   if (status === 421) throw new Refusal('away', 'This address now serves another hub or Vault. Reload the page.')
   if (status === 404)
     throw new Refusal(
       'absent',
-      `The Vault of ${env} has nothing at ${path}.`,
+      `${path} was not found in Vault in ${env}.`,
       text === '' ? undefined : (json as Refusal['body']),
     )
-  if (status === 403) throw new Refusal('denied', `You need the capability ${CAPABILITY[method]} on ${path} in ${env}.`)
-  if (said.includes('check-and-set parameter did not match')) throw new Refusal('race', RACE)
-  if (status >= 400 && status < 500 && status !== 429) throw new Refusal('refused', `Vault refused: ${said || status}`)
-  const state = said.includes('sealed')
+  if (status === 403) throw new Refusal('denied', `You need the ${CAPABILITY[method]} capability on ${path} in ${env}.`)
+  if (errorText.includes('check-and-set parameter did not match')) throw new Refusal('race', RACE)
+  if (status >= 400 && status < 500 && status !== 429)
+    throw new Refusal('refused', `Vault rejected the request: ${errorText || status}`)
+  const state = errorText.includes('sealed')
     ? 'is sealed'
     : status === 502
       ? 'cannot be reached'
-      : `fails with status ${status}`
-  throw new Refusal('away', `The Vault of ${env} ${state}. Tell the hub’s operator if that lasts.`)
+      : `returned status ${status}`
+  throw new Refusal('away', `Vault in ${env} ${state}. If this continues, contact the hub’s operator.`)
 }

@@ -1,11 +1,14 @@
-/** Lets code that is shared with the command line send its requests as the signed-in person. */
+/** Lets code that is shared with the CLI send its requests as the signed-in user. */
 import { type Json, Sensitive } from '../../src/base/sensitive/index.ts'
 import { VaultError, type VaultErrorCode, type VaultRequester } from '../../src/vault/index.ts'
 import { AT_ONCE } from './kv.ts'
 import { Refusal } from './request.ts'
 import { askWhole } from './session.ts'
 
-/** The refusals that shared code tells apart. All others stay a `Refusal`. */
+/**
+ * The failure reasons that shared code handles, mapped to `VaultError` codes. Other failures are rethrown as a
+ * `Refusal`.
+ */
 const CODES: Partial<Record<Refusal['reason'], VaultErrorCode>> = {
   absent: 'vault-not-found',
   denied: 'vault-denied',
@@ -13,24 +16,24 @@ const CODES: Partial<Record<Refusal['reason'], VaultErrorCode>> = {
 }
 
 export function requesterOf(env: string): VaultRequester {
-  const address = `the Vault of ${env}`
+  const address = `Vault in ${env}`
   return {
     address,
     pace: AT_ONCE,
     repeatsCheckedWrites: false,
     async request(method, path, { body, query, wrapSeconds } = {}) {
       try {
-        const answer: unknown = await askWhole(env, method, decodeURIComponent(path), {
+        const response: unknown = await askWhole(env, method, decodeURIComponent(path), {
           body: body instanceof Sensitive ? body.reveal() : body,
           query,
           wrapSeconds,
         })
-        return { status: Object.keys(answer as object).length === 0 ? 204 : 200, body: answer as Json }
+        return { status: Object.keys(response as object).length === 0 ? 204 : 200, body: response as Json }
       } catch (error) {
         const code = error instanceof Refusal ? CODES[error.reason] : undefined
         if (!(error instanceof Refusal) || code === undefined) throw error
         const { errors = [] } = error.body ?? {}
-        // A 404 that is not JSON comes from a web server in between, and does not mean that something is absent.
+        // A 404 without a JSON body comes from a proxy, and does not mean that the path is missing in Vault.
         if (error.reason === 'absent' && error.body !== undefined && errors.length === 0)
           return { status: 404, body: error.body as Json }
         throw new VaultError(code, error.message, { method, path, address }, { errors, cause: error })

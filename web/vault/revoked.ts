@@ -1,4 +1,7 @@
-/** Checks values against the digests that `plenum revoke` keeps. `core/replaced/revoked.ts` describes those records. */
+/**
+ * Checks values against the digests that `plenum revoke` stores. The record format is described in
+ * `core/replaced/revoked.ts`.
+ */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { canonicalJson, type Json } from '../../src/base/sensitive/index.ts'
 import { REVOKED_KINDS, revokedFolder } from '../../src/hub/layout.ts'
@@ -15,7 +18,10 @@ export interface Revoked {
   readonly isChecked: boolean
 }
 
-/** One of `secrets` counts under every id, so that a rename does not hide it. */
+/**
+ * Finds the fields whose values were revoked. Fields listed in `secrets` are checked against the digests of every
+ * entry, so that renaming an entry does not hide a revoked value.
+ */
 export async function findRevoked({ env, entry }: Seen, values: Fields, secrets: readonly string[]): Promise<Revoked> {
   const hub = { name: site.hub }
   const own = `${revokedFolder(hub, entry.kind === 'secret' ? 'secrets' : 'airflow')}/${entry.catalog?.vaultName ?? '_'}`

@@ -1,6 +1,6 @@
 /**
- * The person's token for each environment. Tokens are kept in the tab's `sessionStorage`, and open tabs share them.
- * Every change is announced by the event `session`.
+ * Manages the user's token for each environment. Tokens are stored in the tab's `sessionStorage` and shared between
+ * open tabs. Every change fires the `session` event.
  */
 import { pause } from './pause.ts'
 import { type Answer, expecting, isRefusal, type Method, Refusal, type Sending, send } from './request.ts'
@@ -17,13 +17,14 @@ interface TokenFacts {
 
 type SessionMessage = 'who-is-there' | readonly [env: string, session: Session | undefined]
 
-/** How long the first screen waits for other tabs, and at most for Vault to confirm the stored tokens. */
+/** How long the first screen waits, at most, for other tabs to reply and for Vault to confirm the stored tokens. */
 const WAIT_MS = { tabs: 80, vault: 1500 }
 
 export const sessions = new Map<string, Session>()
 let preferred = site.environment
 
-// Another hub may be served on this port later. Its tabs must not get these tokens.
+// Name the channel after the Vault ids, so that the tabs of another hub served on this port later do not receive these
+// tokens.
 const tabs = new BroadcastChannel(ENVIRONMENTS.map(vaultIdOf).join())
 const tell: (news: SessionMessage) => void = tabs.postMessage.bind(tabs)
 
@@ -61,7 +62,10 @@ export async function resumeSessions(): Promise<void> {
   await Promise.all([Promise.race([allAnswered, pause(WAIT_MS.tabs)]), Promise.race([confirmed, pause(WAIT_MS.vault)])])
 }
 
-/** Another tab may have revoked or renewed the token while this one was closed. It is kept while Vault is unavailable. */
+/**
+ * Checks a stored token with Vault, because another tab may have revoked or renewed it while this tab was closed. Keeps
+ * the session if Vault is unavailable.
+ */
 async function confirmSession(env: string, { token }: Session): Promise<void> {
   const facts = await describeToken(env, token).catch((error: unknown) =>
     isRefusal(error, 'denied') ? 'invalid' : expecting('away', 'refused', 'absent')(error),
@@ -80,20 +84,23 @@ export function defaultEnvironment(): string {
   return sessions.has(preferred) ? preferred : (signedIn()[0] ?? preferred)
 }
 
-/** Makes it the default of this tab. */
+/** Makes `env` the default environment of this tab. */
 export function prefer(env: string): void {
   preferred = env
   storeSessions(sessions, preferred)
 }
 
-/** Bounds `Session.replaced`. Older logins have usually expired. */
+/** The maximum length of `Session.replaced`. Older logins have usually expired. */
 const MAX_REPLACED = 20
 
 export async function beginSession(env: string, token: string): Promise<void> {
   share(env, await newSession(env, token, false))
 }
 
-/** Begins them at the same moment, so that the first screen has every environment. One that fails does not stop the others. */
+/**
+ * Starts several sessions at the same moment, so that the first screen has every environment. A failed login does not
+ * prevent the others.
+ */
 export async function beginSessions(
   logins: readonly Promise<{ readonly env: string } & Omit<Login, 'id'>>[],
 ): Promise<void> {
@@ -133,22 +140,22 @@ function lifeOf(seconds: number, isRenewable: boolean) {
   return { endsAt: Date.now() + seconds * 1000, renewAt: isRenewable ? Date.now() + seconds * 500 : Infinity }
 }
 
-/** Called for each key and click, so that the token of an unused tab expires. */
+/** Renews the tokens that are due. Called only on a key press or click, so that the token of an idle tab expires. */
 export async function renewSessions(): Promise<void> {
   for (const [env, session] of sessions) {
     if (session.hasEnded || Date.now() < session.renewAt) continue
     const { token } = session
     sessions.set(env, { ...session, renewAt: Date.now() + 30_000 })
     // If renewal fails, the token expires as scheduled and the UI warns.
-    const answer = await send(env, 'POST', 'auth/token/renew-self', { token, body: {} }).catch(
+    const response = await send(env, 'POST', 'auth/token/renew-self', { token, body: {} }).catch(
       expecting('away', 'denied', 'refused'),
     )
-    if (answer?.auth && sessions.get(env)?.token === token)
-      share(env, { ...session, ...lifeOf(answer.auth.lease_duration, true) })
+    if (response?.auth && sessions.get(env)?.token === token)
+      share(env, { ...session, ...lifeOf(response.auth.lease_duration, true) })
   }
 }
 
-/** Forgets the tokens at once, then revokes them. */
+/** Removes the tokens from all open tabs immediately, then revokes them. */
 export async function signOut(environments: readonly string[] = signedIn()): Promise<void> {
   await Promise.all(
     environments.flatMap((env) => {
@@ -174,12 +181,18 @@ async function endLogin(env: string, { id, token, isLent }: Login): Promise<void
   }
 }
 
-/** A tab that is closed or asleep misses the sign-out. If its token stays valid, it learns of it from hub.json. */
+/**
+ * Records a sign-out on the server. A closed or suspended tab misses the broadcast and its token may still be valid, so
+ * it learns of the sign-out from hub.json.
+ */
 async function noteSignOut(id: string): Promise<void> {
   if (site.signedOut !== undefined) await fetch(`/ui/signed-out/${id}`, { method: 'POST' })
 }
 
-/** A request as the person. Vault answers an expired token as it does a missing permission, so a second request tells them apart. */
+/**
+ * Sends a request with the user's token and returns the whole response. Vault returns 403 for both an expired token and
+ * a missing permission, so a second request determines which it was.
+ */
 export async function askWhole<Data>(
   env: string,
   method: Method,
@@ -204,7 +217,7 @@ export async function askWhole<Data>(
 
 const expiredIn = new WeakMap<Refusal, string>()
 
-/** Whether `error` is about an expired session, and the person has signed in again since. */
+/** Returns whether `error` was caused by an expired session and the user has since signed in again. */
 export function isSignedInAgain(error: unknown): boolean {
   const session = error instanceof Refusal ? sessions.get(expiredIn.get(error) ?? '') : undefined
   return session !== undefined && !session.hasEnded

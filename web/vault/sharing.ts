@@ -1,4 +1,7 @@
-/** Finds what other projects share with a team, and checks the sharing of one entry. It reads no value. */
+/**
+ * Finds the entries that other projects share with a team, and checks an entry for sharing problems. Never reads a
+ * value.
+ */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { objectPath, SHARED } from '../../src/hub/layout.ts'
 import { type Attention, type Catalogs, type Entry, entryIn, findDeclared, type Kind } from '../model/entry.ts'
@@ -19,7 +22,10 @@ function mayHide({ kind, catalog, declared, sharedBy }: Entry): boolean {
   return catalog?.teams === 'apart' && kind !== 'secret' && declared === undefined && sharedBy === undefined
 }
 
-/** The project that shares this id with the team of an undeclared entry, as far as catalogs and indexes say. */
+/**
+ * Returns the project that shares an entry with the same id as this team's undeclared entry, based only on the catalogs
+ * and indexes.
+ */
 export function knownSharer(entry: Entry, catalogs: Catalogs, indexes: Indexes): string | undefined {
   if (!mayHide(entry) || entry.catalog === undefined) return undefined
   const other = findDeclared(catalogs, entry.kind, entry.id)
@@ -28,7 +34,7 @@ export function knownSharer(entry: Entry, catalogs: Catalogs, indexes: Indexes):
   return teams === 'all' || teams?.includes(entry.catalog.project) ? other.catalog?.project : undefined
 }
 
-/** Like `knownSharer`, and also looks in the folder that all teams read. */
+/** Like `knownSharer`, but also checks the folder that all teams read. */
 export async function findSharer(env: string, entry: Entry): Promise<string | undefined> {
   if (!mayHide(entry)) return undefined
   const known = knownSharer(entry, await readCatalogs(env), await readBareIndexes(env))
@@ -48,7 +54,10 @@ async function copyAt(env: string, entry: Entry): Promise<Seen | undefined> {
   return { env, entry: { ...entry, sharedBy: projectOf(owner) }, history, names, copies: [] }
 }
 
-/** Like `locate`, but where a team has no entry of its own, it finds the one that is shared with it. Never write to that. */
+/**
+ * Like `locate`, but falls back to an entry shared with the team if the team has no entry with this id. Never write to
+ * the result, because it may be a copy.
+ */
 export async function locateToRead(env: string, kind: Kind, id: string, project = ''): Promise<Seen> {
   const catalogs = await readCatalogs(env)
   const teams = catalogs.filter((one) => kind !== 'secret' && (project === '' || one.project === project))
@@ -75,7 +84,10 @@ export async function locateToRead(env: string, kind: Kind, id: string, project 
   return seen
 }
 
-/** `paths` are the copies to check. Default: all. A copy is checked if the person may see its original. */
+/**
+ * Returns an entry's sharing problem, if any. `paths` limits which copies are checked (default: all). An entry that is
+ * itself a copy is checked only if the user can see its original.
+ */
 export async function sharingIssue(seen: Seen, paths?: readonly string[]): Promise<Attention | undefined> {
   const { env, entry, history } = seen
   if (history?.state !== 'there') return undefined

@@ -18,12 +18,15 @@ export const DEFAULT_WAYS: readonly [Way, ...Way[]] = [
   { type: 'approle', mount: AUTH_MOUNT },
 ]
 
-/** Vault lists only the methods that were tuned for it, so one that it does not list is offered at its usual mount. */
+/**
+ * Returns the available sign-in methods. Vault lists only methods that are tuned to be visible before login, so an
+ * unlisted method is offered at its default mount.
+ */
 export async function waysOf(env: string): Promise<Way[]> {
-  const answer = await send<{ auth?: Record<string, { type: string }> }>(env, 'GET', 'sys/internal/ui/mounts').catch(
+  const response = await send<{ auth?: Record<string, { type: string }> }>(env, 'GET', 'sys/internal/ui/mounts').catch(
     expecting('absent', 'denied'),
   )
-  const listed = Object.entries(answer?.data.auth ?? {})
+  const listed = Object.entries(response?.data.auth ?? {})
   return DEFAULT_WAYS.flatMap((usual) => {
     const mounts = listed.flatMap(([path, { type }]) => (type === usual.type ? path.slice(0, -1) : []))
     const all = usual.type === 'oidc' && mounts.length > 0 ? mounts : new Set([usual.mount, ...mounts])
@@ -52,16 +55,16 @@ export async function signIn(
 ): Promise<void> {
   try {
     if (type === 'token') return await beginSession(env, encodeURI(secret.trim()))
-    const answer = await (type === 'userpass'
+    const response = await (type === 'userpass'
       ? send(env, 'POST', `auth/${mount}/login/${name}`, { body: { password: secret } })
       : send(env, 'POST', `auth/${mount}/login`, { body: { role_id: name, secret_id: secret.trim() } }))
-    await beginSession(env, tokenOf(answer))
+    await beginSession(env, tokenOf(response))
   } catch (cause) {
     if (!isRefusal(cause, 'denied', 'refused', 'absent')) throw cause
     const isLocked = type !== 'token' && isRefusal(cause, 'denied')
     throw new Error(
       isLocked
-        ? 'Vault refused the sign-in. Either this method is not set up, or the account is locked after failed attempts, usually for 15 minutes.'
+        ? 'Vault rejected the sign-in. Either this method is not set up, or the account is locked after failed attempts (usually for 15 minutes).'
         : WRONG[type],
       { cause },
     )
@@ -69,19 +72,19 @@ export async function signIn(
 }
 
 export async function unwrap<Data>(env: string, token: string): Promise<Answer<Data>> {
-  const answer = await send<Data>(env, 'POST', 'sys/wrapping/unwrap', { token }).catch(expecting('refused', 'denied'))
-  if (answer !== undefined) return answer
+  const response = await send<Data>(env, 'POST', 'sys/wrapping/unwrap', { token }).catch(expecting('refused', 'denied'))
+  if (response !== undefined) return response
   throw new Error(
-    'This link has expired or was used before. Get a new one. If you did not use it, ask an administrator to search the audit log for sys/wrapping/unwrap.',
+    'This link has expired or was already used. Get a new one. If you did not use it, ask an administrator to search the audit log for sys/wrapping/unwrap.',
   )
 }
 
-/** Signs in with the tokens of a link of `plenum ui`. */
+/** Signs in with the wrapped tokens in a link from `plenum ui`. */
 export function takeOver(link: readonly (readonly [env: string, wrapped: string])[]): Promise<void> {
   return beginSessions(
     link.map(async ([env, wrapped]) => {
-      const answer = await unwrap<{ token?: string; isLent?: boolean } | null>(env, wrapped)
-      return { env, token: answer.data?.token ?? tokenOf(answer), isLent: answer.data?.isLent === true }
+      const response = await unwrap<{ token?: string; isLent?: boolean } | null>(env, wrapped)
+      return { env, token: response.data?.token ?? tokenOf(response), isLent: response.data?.isLent === true }
     }),
   )
 }
@@ -89,33 +92,36 @@ export function takeOver(link: readonly (readonly [env: string, wrapped: string]
 const UNDER_WAY = 'plenum-sign-on'
 
 /**
- * A nonce waits in `sessionStorage` while the tab is at the issuer, so that only this tab can finish the sign-in, and no
- * link can sign it in as somebody else.
+ * Redirects to the identity provider. A nonce is stored in `sessionStorage` first, so that only this tab can finish the
+ * sign-in and a crafted link cannot sign it in as another user.
  */
 export async function leaveForIssuer(env: string, mount: string, role: string, to: string): Promise<void> {
   const nonce = crypto.randomUUID()
   const back = location.origin + addressOf(`${env}/oidc/callback`)
   const body = { role, redirect_uri: back, client_nonce: nonce }
-  const answer = await send<{ auth_url: string }>(env, 'POST', `auth/${mount}/oidc/auth_url`, { body }).catch(
+  const response = await send<{ auth_url: string }>(env, 'POST', `auth/${mount}/oidc/auth_url`, { body }).catch(
     expecting('denied', 'absent'),
   )
-  if (answer === undefined) throw new Error(`The Vault of ${env} has no SSO at auth/${mount}. Choose another method.`)
-  if (!/^https?:\/\//.test(answer.data.auth_url))
-    throw new Error(`Ask an administrator for a role ${role} that allows the redirect to ${back}.`)
+  if (response === undefined) throw new Error(`SSO is not set up at auth/${mount} in ${env}. Choose another method.`)
+  if (!/^https?:\/\//.test(response.data.auth_url))
+    throw new Error(
+      `Vault returned no sign-in URL. Ask an administrator for an OIDC role ${role} that allows the redirect URI ${back}.`,
+    )
   if (!store(UNDER_WAY, { nonce, mount, to, vault: vaultIdOf(env) }))
     throw new Error(
       'SSO needs session storage, which your browser blocks for this site. Allow it, or use another method.',
     )
-  location.assign(answer.data.auth_url)
+  location.assign(response.data.auth_url)
 }
 
-/** Returns the address that the person wanted. */
+/** Completes an SSO sign-in, and returns the URL that the user originally requested. */
 export async function returnFromIssuer(env: string, state: string, code: string): Promise<string> {
   const { nonce, mount, to, vault } = readStored(UNDER_WAY)
   store(UNDER_WAY)
   if (vault !== vaultIdOf(env) || typeof nonce !== 'string' || typeof mount !== 'string' || typeof to !== 'string')
-    throw new Error('This sign-in did not begin in this tab. Sign in again.')
-  if (code === '') throw new Error('Your identity provider did not admit you. Try again, or ask an administrator.')
+    throw new Error('This sign-in was not started in this tab. Sign in again.')
+  if (code === '')
+    throw new Error('Your identity provider did not approve the sign-in. Try again, or contact an administrator.')
   await beginSession(
     env,
     tokenOf(await send(env, 'GET', `auth/${mount}/oidc/callback`, { query: { state, code, client_nonce: nonce } })),

@@ -1,4 +1,7 @@
-/** What `plenum status` says about an environment: live from a local `plenum ui`, or as the last apply published it. */
+/**
+ * Loads an environment's `plenum status` result, either live from a local `plenum ui` or as published by the last
+ * apply.
+ */
 import { type DatedSection, parseStatus, statusPath } from '../../src/hub/status-format.ts'
 import { kv } from './kv.ts'
 import { runLocally } from './local.ts'
@@ -7,7 +10,10 @@ import { ask } from './session.ts'
 import { site } from './site.ts'
 
 export interface Status {
-  /** `live` reads no value, and `full` does. `denied`: only a role on the whole hub may read what is published. */
+  /**
+   * `live` reads no values, while `full` does. `denied` means that the user lacks the hub-wide role needed to read the
+   * published status.
+   */
   readonly source: 'live' | 'full' | 'published' | 'denied'
   readonly sections: readonly DatedSection[]
 }

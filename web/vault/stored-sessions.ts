@@ -1,39 +1,41 @@
-/** A session, and its form in `sessionStorage`: tokens and what Vault said about them, never a secret's value. */
+/** Saves and restores sessions in `sessionStorage`. Stores tokens and their metadata, never the value of an entry. */
 import type { Author } from '../../src/hub/change-records.ts'
 import { ENVIRONMENTS, site, vaultIdOf } from './site.ts'
 import { readStored, store } from './tab-storage.ts'
 
 export interface Login {
-  /** Random. It names the login where the token must not appear. */
+  /** A random id that identifies the login where the token must not appear. */
   readonly id: string
   readonly token: string
-  /** The token is the person's own, from the command line. Signing out must not revoke it. */
+  /** True if the token is borrowed from the user's CLI login. Signing out must not revoke it. */
   readonly isLent: boolean
 }
 
 export interface Session extends Login {
   readonly name: string
-  /** For change records. */
+  /** The author to put in change records. */
   readonly identity?: Author
-  /** Between tabs, the later sign-in wins. */
+  /** The sign-in time. If two tabs have different sessions, the later one wins. */
   readonly since: number
   readonly endsAt: number
-  /** Half of its time has passed by then. Infinite for a token that cannot be renewed. */
+  /** When to renew the token: halfway through its lifetime, or `Infinity` if it is not renewable. */
   readonly renewAt: number
   readonly hasEnded?: boolean
-  /** Logins that this one replaced. A closed tab may still have them, so signing out ends them too. */
+  /**
+   * Earlier logins that this session replaced. A closed tab may still have them, so signing out invalidates them too.
+   */
   readonly replaced: readonly Login[]
 }
 
 const KEY = 'plenum-sessions'
 
-/** `preferred` is the environment that this tab was opened for. */
+/** Saves the unexpired sessions. `preferred` is the environment that this tab was opened for. */
 export function storeSessions(sessions: ReadonlyMap<string, Session>, preferred: string): void {
   const live = [...sessions].flatMap(([env, session]) => (session.hasEnded ? [] : [[vaultIdOf(env), session]]))
   store(KEY, live.length === 0 ? undefined : { preferred, ...Object.fromEntries(live) })
 }
 
-/** Leaves out sessions that are damaged, signed out, or for another hub or Vault. */
+/** Reads the stored sessions, skipping any that are corrupt, signed out, or belong to another hub or Vault. */
 export function readSessions(): { sessions: [env: string, Session][]; preferred: string | undefined } {
   const stored = readStored(KEY)
   return {
@@ -62,7 +64,7 @@ function isAuthor(value: unknown): value is Author {
   return typeof value === 'object' && value !== null && Object.values(value).every((one) => typeof one === 'string')
 }
 
-/** JSON writes Infinity as null. */
+/** Restores a stored time. JSON serializes `Infinity` as null. */
 function timeFrom(value: unknown): number {
   return typeof value === 'number' ? value : Infinity
 }

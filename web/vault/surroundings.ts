@@ -1,4 +1,4 @@
-/** What the review of a new entry says about other entries and environments. It reads no value. */
+/** Checks a new entry against other entries and environments for the review dialog. Never reads a value. */
 import { idErrors, type Findings, similarIdWarnings } from '../model/checks.ts'
 import { declaredEntries, type Entry, folderOf, nameOf } from '../model/entry.ts'
 import { counterpart, type Seen } from './catalogs.ts'
@@ -9,7 +9,7 @@ import { list, signedIn } from './session.ts'
 import { findSharer } from './sharing.ts'
 import { ENVIRONMENTS } from './site.ts'
 
-/** `batch` has the entries that are saved together. Each folder is listed once. */
+/** Checks the ids of entries that are saved together for conflicts and near-duplicates. Lists each folder only once. */
 export async function idFindings(batch: readonly Seen[]): Promise<Map<Seen, Findings>> {
   const listings = new Map<string, string[]>()
   const namesIn = async (env: string, folder: string) => {
@@ -27,7 +27,7 @@ export async function idFindings(batch: readonly Seen[]): Promise<Map<Seen, Find
       other.kind === entry.kind && (entry.kind !== 'secret' || other.path.startsWith(`${folder}/`))
     const known = [...declaredEntries(catalogs), ...batch.map((one) => one.entry)].filter(isAround).map(nameOf)
     const similar = similarIdWarnings(nameOf(entry), known)
-    // A listing also has the names of deleted entries.
+    // A listing also includes deleted entries, so check that a similar name still exists.
     for (const name of await namesIn(env, folder)) {
       const warnings = known.includes(name) ? [] : similarIdWarnings(nameOf(entry), [name])
       if (warnings.length > 0 && (await exists(env, `${folder}/${name}`))) similar.push(...warnings)
@@ -42,15 +42,18 @@ async function exists(env: string, path: string): Promise<boolean> {
   return (await readHistory(env, path).catch(expecting('denied', 'refused')))?.state === 'there'
 }
 
-/** Airflow asks a team's own folder first, so the new entry would hide the shared one. `plenum add` refuses it too. */
+/**
+ * Returns an error if a new entry would hide a shared one, because Airflow checks the team's own folder first. `plenum
+ * add` rejects this too.
+ */
 export async function sharedIdErrors(env: string, entry: Entry): Promise<string[]> {
   const owner = await findSharer(env, entry)
   return owner === undefined
     ? []
-    : [`${owner} shares a ${entry.kind} with this id. Use that one, or choose another id.`]
+    : [`${owner} already shares a ${entry.kind} with this id. Use the shared entry, or choose another id.`]
 }
 
-/** Which other environments lack the entry, and which could not be checked. */
+/** Returns notes listing the other environments where the entry is missing or could not be checked. */
 export async function environmentNotes({ env, entry }: Seen): Promise<string[]> {
   const others = ENVIRONMENTS.filter((one) => one !== env)
   const states = await Promise.all(

@@ -1,17 +1,20 @@
-/** `sessionStorage`, which survives a reload and belongs to one tab. The browser may block it, and its content may be damaged. */
+/**
+ * Safe access to `sessionStorage`, which is per tab and survives a reload. The browser may block it, and its content
+ * may be corrupt.
+ */
 import { parseRecord } from '../../src/base/json/record.ts'
 
 type Key = 'plenum-sessions' | 'plenum-sign-on' | 'plenum-outdated'
 
-/** Empty if nothing usable is stored. */
+/** Returns the stored record, or an empty object if it is missing or invalid. */
 export function readStored(key: Key): Readonly<Record<string, unknown>> {
   return parseRecord(unlessBlocked(() => sessionStorage.getItem(key)) ?? '') ?? {}
 }
 
-/** Removes the record without `value`. False if the browser refuses. */
+/** Stores `value`, or removes the record if `value` is omitted. Returns false if the browser blocks the write. */
 export function store(key: Key, value?: object): boolean {
   const isStored = unlessBlocked(() => {
-    // If the write fails, the previous record must not come back after a reload.
+    // Remove first, so that a failed write does not leave the previous record to be restored after a reload.
     sessionStorage.removeItem(key)
     if (value !== undefined) sessionStorage.setItem(key, JSON.stringify(value))
     return true

@@ -1,6 +1,6 @@
 /**
- * Every write of the web UI, prepared for its review: what changes, without a value, and the steps of `core/store`
- * that do it. The original comes first, then its marks, then the copies of other teams.
+ * Prepares every write of the web UI for review: a description of the change, without values, and the `core/store`
+ * steps that execute it. The original entry is written first, then its marks, then other teams' copies.
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { groupBy } from '../../src/base/collections/groups.ts'
@@ -61,27 +61,29 @@ interface Step {
 
 export interface Write {
   readonly seen: Seen
-  /** What happens, as the words of a button: "Save version 8". */
+  /** The label of the confirm button, such as "Save version 8". */
   readonly action: string
   readonly changes?: Changes
-  /** Why Airflow will not be able to use the result. */
+  /** The reason why Airflow will not be able to use the result. */
   readonly loss?: string | undefined
-  /** What `plenum add` and `plenum set` would refuse. Such a write has no steps. */
+  /** Problems that `plenum add` and `plenum set` would reject. A write with errors has no steps. */
   readonly errors?: readonly string[]
   readonly warnings?: readonly string[]
   readonly notes: readonly string[]
-  /** What a local `plenum ui` does to plenum.yaml afterwards. `add` is for an entry that has no value yet. */
+  /**
+   * The change that a local `plenum ui` makes to plenum.yaml afterwards. `add` is for an entry that has no value yet.
+   */
   readonly declaration?: DeclarationRequest['change'] | undefined
-  /** None for an entry that is skipped. */
+  /** The steps to run. Empty if the entry is skipped. */
   readonly steps: readonly Step[]
 }
 
-/** Whether the entry itself has changed. Later steps may still be left. */
+/** Returns whether the entry itself has been written. Later steps may still be pending. */
 export function isWritten({ steps }: Write): boolean {
   return steps[0]?.isDone === true
 }
 
-/** Returns the error of each write that failed. A second call continues where the first one stopped. */
+/** Executes writes and returns the error of each one that failed. Calling it again resumes from the failed steps. */
 export async function executeWrites(writes: readonly Write[]): Promise<Map<Write, unknown>> {
   const failures = new Map<Write, unknown>()
   await mapBounded(writes, AT_ONCE, (write) => runSteps(write).catch((error: unknown) => failures.set(write, error)))
@@ -98,7 +100,10 @@ async function runSteps({ steps }: Write): Promise<void> {
   }
 }
 
-/** Other people's lists come from the index, and request only the entries that a change list names. */
+/**
+ * Adds changed entries to the change lists. Other users' entry lists are built from the index, and refetch only the
+ * entries on a change list.
+ */
 async function addToChangeLists(changed: readonly Seen[]): Promise<void> {
   for (const [env, inEnv] of groupBy(changed, (seen) => seen.env)) {
     await mapBounded(
@@ -118,7 +123,7 @@ function skipped(seen: Seen, why: string): Write {
   return { seen, action: 'Skipped', notes: [why], steps: [] }
 }
 
-/** Changes only these fields. The others never pass through the browser. */
+/** Prepares a write that changes only the fields in `patch`. The other fields never pass through the browser. */
 export function patching(seen: Seen, patch: Fields): Write {
   if (seen.history?.state !== 'there') return replacing(seen, dataOf(patch))
   return refusingErrors(patchWrite(seen, patch))
@@ -135,7 +140,9 @@ function patchWrite(seen: Seen, patch: Fields): Write {
   }
 }
 
-/** Writes what somebody has entered as the whole entry, in the form and with the checks of `plenum add`. */
+/**
+ * Prepares a write that replaces the whole entry with the user's input, normalized and validated as in `plenum add`.
+ */
 export function replacing(seen: Seen, entered: JsonObject): Write {
   const data = inStoredForm(seen.entry, entered)
   const { errors = [], loss, ...write } = putWrite(seen, data)
@@ -144,10 +151,10 @@ export function replacing(seen: Seen, entered: JsonObject): Write {
   return refusingErrors({ ...write, errors: [...missingParts(seen.entry, data), ...unusable, ...errors] })
 }
 
-/** Without the `current` values, every field that is written counts as changed. */
+/** Prepares a write of the whole entry. If `current` is omitted, every written field counts as changed. */
 function putWrite(seen: Seen, data: JsonObject, current?: JsonObject): Write {
   const { env, entry, names } = seen
-  if (isDecided(entry)) return skipped(seen, `It is set in plenum.yaml, and ${applyCommand(env)} writes it.`)
+  if (isDecided(entry)) return skipped(seen, `This entry is set in plenum.yaml. Run ${applyCommand(env)} to write it.`)
   const unread = new Map(names.map((name) => [name, null]))
   const changes = changesBetween(unread, fieldsOf(data))
   return { ...newVersion(seen, 'put', data, current ?? dataOf(unread)), changes, loss: lossOf(entry, data) }
@@ -157,12 +164,15 @@ function refusingErrors(write: Write): Write {
   return write.errors?.length ? { ...write, steps: [], notes: [] } : write
 }
 
-/** Like `plenum restore` and `plenum promote`, this refuses no value that Vault already has. */
+/**
+ * Downgrades errors to warnings. Like `plenum restore` and `plenum promote`, the UI does not reject a value that is
+ * already in Vault.
+ */
 function onlyWarning({ errors = [], warnings = [], ...write }: Write): Write {
   return { ...write, warnings: [...errors, ...warnings] }
 }
 
-/** For a write of stored values, which may have been replaced for a reason. */
+/** Adds warnings to a write that reuses stored values, because they may have been revoked or deliberately replaced. */
 async function withOldValues(write: Write, data: JsonObject, isRestore: boolean): Promise<Write> {
   const { seen, changes, steps, warnings = [], notes } = write
   if (steps.length === 0) return write
@@ -173,7 +183,7 @@ async function withOldValues(write: Write, data: JsonObject, isRestore: boolean)
   const secrets = rows.flatMap(({ name, isSecret }) => (isSecret && values.has(name) ? name : []))
   const { fields, isChecked } = await findRevoked(seen, values, secrets)
   const names = secrets.join(', ')
-  const earlier = `This brings back an earlier ${names}, which may no longer work or may have been replaced after a leak.`
+  const earlier = `This restores an earlier value of ${names}, which may no longer work or may have been replaced after a leak.`
   return {
     ...write,
     warnings: [
@@ -182,7 +192,7 @@ async function withOldValues(write: Write, data: JsonObject, isRestore: boolean)
       ...warnings,
       ...(isRestore ? rotationWarnings(seen.env, seen.entry, [...(changes?.keys() ?? [])]) : []),
     ],
-    notes: isChecked ? notes : ['Not checked for revoked values: you cannot read the record of them.', ...notes],
+    notes: isChecked ? notes : ['Not checked for revoked values: you cannot read the revocation records.', ...notes],
   }
 }
 
@@ -191,7 +201,10 @@ export async function restoring(seen: Seen, version: number): Promise<Write> {
   return withOldValues(await restoreWrite(seen, version, data), data, true)
 }
 
-/** Fields that are set in plenum.yaml stay as they are, because their old values would be drift. */
+/**
+ * Prepares a write that restores an earlier version. Fields set in plenum.yaml are not restored, because their old
+ * values would cause drift.
+ */
 async function restoreWrite(seen: Seen, version: number, data: JsonObject): Promise<Write> {
   const { env, entry, history } = seen
   if (history?.state !== 'there') return onlyWarning(putWrite(seen, data))
@@ -210,20 +223,20 @@ async function restoreWrite(seen: Seen, version: number, data: JsonObject): Prom
 
 export async function copying({ env, entry, history }: Seen, to: string): Promise<Write> {
   const target = await counterpart(to, entry)
-  if (history?.state !== 'there') return skipped(target, `It is not in ${env}.`)
-  // What will be skipped is not read.
+  if (history?.state !== 'there') return skipped(target, `This entry does not exist in ${env}.`)
+  // Do not read the values if the write will be skipped.
   const data = isDecided(target.entry) ? {} : await readValues(env, entry.path, history.number)
   return withOldValues(onlyWarning(putWrite(target, data)), data, false)
 }
 
 export async function deleting(seen: Seen): Promise<Write> {
   const { env, entry, history } = seen
-  if (history?.state !== 'there') return skipped(seen, `It is not in ${env}.`)
-  if (isDecided(entry)) return skipped(seen, 'It is set in plenum.yaml. Delete it with `plenum remove`.')
+  if (history?.state !== 'there') return skipped(seen, `This entry does not exist in ${env}.`)
+  if (isDecided(entry)) return skipped(seen, 'This entry is set in plenum.yaml. Delete it with `plenum remove`.')
   const usage = deletionFindings(entry.kind, await indexedEntry(env, entry), Date.now())
   const notes = [
     ...usage.notes,
-    `${entry.kind === 'secret' ? 'Services' : 'Airflow'} will no longer get it. You can undo this.`,
+    `${entry.kind === 'secret' ? 'Services' : 'Airflow'} will no longer be able to read this entry. You can undo this.`,
     ...skippedCopies(seen),
   ]
   return {
@@ -256,7 +269,7 @@ function skippedCopies({ env, entry, copies }: Seen): string[] {
   const unconfirmed = entry.declared?.copies?.filter((path) => !copies.includes(path)) ?? []
   if (unconfirmed.length === 0) return []
   return [
-    `Not changed, because this sharing cannot be confirmed: ${unconfirmed.join(', ')}. If it is intended, run ${applyCommand(env)}.`,
+    `These shared copies cannot be verified and will not be updated: ${unconfirmed.join(', ')}. If the sharing is intended, run ${applyCommand(env)}.`,
   ]
 }
 
@@ -264,7 +277,8 @@ function copySteps({ env, entry, copies }: Seen, change: CopyChange): Step[] {
   return copies.map((path) => {
     const update = copyUpdate(kvMount(env), { hub: site.hub, path: entry.path }, path, change)
     const run = async () => {
-      if (!(await update())) throw new Error(`It is not as Plenum left it. ${applyCommand(env)} tells more.`)
+      if (!(await update()))
+        throw new Error(`The copy is not in the state that Plenum expects. Run ${applyCommand(env)} for details.`)
     }
     return { name: `the copy ${path}`, run }
   })
@@ -292,7 +306,7 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
   const exists = history?.state === 'there'
   const notes = [...(copies.length > 0 ? ['Also updates its copies in team folders.'] : []), ...skippedCopies(seen)]
   if (entry.catalog?.teams === 'moving' && !entry.declared && entry.kind !== 'secret' && copies.length === 0)
-    notes.push(`Teams are being separated: the next ${applyCommand(env)} copies it to its team’s folder.`)
+    notes.push(`Team isolation is being set up. The next ${applyCommand(env)} copies this entry to its team’s folder.`)
   const type = (summaryOf(entry, history, undefined) ?? seen.summary)?.type
   return {
     seen,
@@ -305,13 +319,14 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
 }
 
 /**
- * Undefined leaves the marks as they are. Only an entry that can drift gets the new version as a mark: sync takes that
- * mark for what Airflow's database had too, and would write the database's old value over the new one.
+ * Returns the marks to write with a new version, or undefined to leave them unchanged. The version is recorded only for
+ * an entry that can drift. For other entries, sync would assume that Airflow's database also had that version, and
+ * would overwrite it with the database's old value.
  */
 function marksAfter({ entry, history }: Seen, changed: readonly string[]): CustomMetadata | undefined {
   const { catalog } = entry
   if (history?.state !== 'there') {
-    // A deleted copy may have been at this path.
+    // Drop any marks left by a deleted copy at this path.
     const kept = Object.entries(history?.marks ?? {}).filter(([key]) => !Object.hasOwn(copyMarks('', '', 1), key))
     return {
       ...Object.fromEntries(kept),
@@ -319,7 +334,8 @@ function marksAfter({ entry, history }: Seen, changed: readonly string[]): Custo
       [SOURCE]: UI_SOURCE,
     }
   }
-  // A new mark would hide an earlier change by hand, which the next apply would then overwrite without asking.
+  // Updating the version mark would hide an earlier manual change, which the next apply would then overwrite without
+  // confirmation.
   const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
   const version = history.number + 1
   return isDecided(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift

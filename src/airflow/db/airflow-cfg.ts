@@ -1,16 +1,16 @@
 /**
- * Reads airflow.cfg as Python's ConfigParser does: sections, continued lines, `%%` and `%(name)s`.
+ * Parses airflow.cfg as Python's ConfigParser does, with sections, continuation lines, `%%` and `%(name)s`.
  *
- * Only those rules of ConfigParser are here that matter for a file of Airflow. A line that is neither a section, an
- * option nor a continuation is ignored.
+ * Only the ConfigParser rules that matter for Airflow are implemented. A line that is not a section, an option or a
+ * continuation is ignored.
  *
- * Invariant: no error holds a value.
+ * Invariant: errors never contain a value.
  */
 import { AirflowDatabaseError } from './errors.ts'
 
 export interface AirflowCfg {
   /**
-   * The value, with `%%` and `%(name)s` replaced. Undefined when the file does not set it.
+   * Returns an option's value with `%%` and `%(name)s` expanded, or undefined if the file does not set it.
    * @throws {AirflowDatabaseError} 'import-airflow-cfg'
    */
   get(section: string, option: string): string | undefined
@@ -36,14 +36,14 @@ export function parseAirflowCfg(text: string, path: string): AirflowCfg {
   return { get: (section, option) => get(section, option) }
 }
 
-/** How deep `%(name)s` may be nested: the limit of ConfigParser itself. */
+/** The maximum nesting depth of `%(name)s`, the same as in ConfigParser. */
 const DEEPEST = 10
 
 interface CfgOption {
-  /** As it is written: `%%` is not replaced. */
+  /** The raw value, in which `%%` is not yet expanded. */
   value: string
   readonly line: number
-  /** A line follows that is not indented and no option. ConfigParser refuses such a file. */
+  /** Whether the next line is neither indented nor an option. ConfigParser rejects such a file. */
   isCutOff: boolean
 }
 
@@ -83,9 +83,9 @@ export function readSections(text: string): ReadonlyMap<string, ReadonlyMap<stri
 function broken(path: string, section: string, option: string): AirflowDatabaseError {
   return new AirflowDatabaseError(
     'import-airflow-cfg',
-    `${path}: the value of [${section}] ${option} has a "%" that Airflow cannot read`,
+    `${path}: the value of [${section}] ${option} contains a "%" that Airflow cannot parse`,
     {
-      hint: 'write %% for every % in airflow.cfg, also in a percent-encoded password',
+      hint: 'write every % in airflow.cfg as %%, even in a percent-encoded password',
     },
   )
 }

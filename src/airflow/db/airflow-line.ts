@@ -1,21 +1,21 @@
 /**
- * Finds out which release line of Airflow (3.2, for example) a database belongs to. The revision that alembic keeps in
- * it says so. Where that is not known, or may not be read, the columns of the tables give a range. Pure.
+ * Detects the Airflow release line (for example 3.2) of a database from its Alembic revision. If the revision is
+ * unknown or cannot be read, the table columns narrow it down to a range. Pure.
  */
 import type { Catalogue } from './catalogue.ts'
 
 export interface AirflowLines {
-  /** `Airflow 3.2`, `Airflow 2.7 to 3.0`. */
+  /** The version or range to show to the user, such as `Airflow 3.2` or `Airflow 2.7 to 3.0`. */
   readonly text: string
-  /** The same, with how it is known. */
+  /** Like `text`, but also says how the version was detected. */
   readonly fact: string
-  /** The release lines that are possible, the oldest first: `['2.10', '2.11']`. Empty when nothing is known. */
+  /** The possible release lines, oldest first: `['2.10', '2.11']`. Empty if the version is unknown. */
   readonly lines: readonly string[]
 }
 
 /**
- * The last alembic revisions of each release line, from the map of revisions that `airflow/utils/db.py` of 2.11.2 and
- * 3.3.2 keeps for upgrades. Nothing changed from 2.10.3 to 2.11, so a database does not show which of the two it is.
+ * The head Alembic revisions of each release line, taken from the revision map in `airflow/utils/db.py` of 2.11.2 and
+ * 3.3.2. The schema did not change between 2.10.3 and 2.11, so their databases cannot be distinguished.
  */
 const HEADS: ReadonlyMap<string, readonly string[]> = new Map([
   ['e959f08ac86c', ['2.0']],
@@ -35,7 +35,7 @@ const HEADS: ReadonlyMap<string, readonly string[]> = new Map([
   ['b0d31815b5a6', ['2.4']],
   ['e07f49787c9d', ['2.4']],
   ['290244fb8b83', ['2.5']],
-  // Only from 2.6.2 on can Airflow read the backend's settings from a command.
+  // These are listed by patch version, because Airflow can read the backend's settings from a command only since 2.6.2.
   ['98ae134e6fff', ['2.6.0', '2.6.1']],
   ['c804e5c76e3e', ['2.6']],
   ['405de8318b3a', ['2.7']],
@@ -58,17 +58,17 @@ export function airflowLines(catalogue: Catalogue): AirflowLines {
   const known = revision === undefined ? undefined : HEADS.get(revision)
   if (known !== undefined) {
     const text = `Airflow ${known.join(' or ')}`
-    return { text, fact: `${text} by its revision ${revision}`, lines: known }
+    return { text, fact: `${text} (detected from revision ${revision})`, lines: known }
   }
   const columns = byColumns(catalogue)
-  const unknown = revision === undefined ? '' : `; its revision ${shown(revision)} is not known to Plenum`
-  return { ...columns, fact: `${columns.text} by its columns${unknown}` }
+  const unknown = revision === undefined ? '' : `; revision ${shown(revision)} is unknown to Plenum`
+  return { ...columns, fact: `${columns.text} (detected from table columns${unknown})` }
 }
 
 function byColumns({ connection, variable }: Catalogue): Omit<AirflowLines, 'fact'> {
   const has = (column: string): boolean => connection.includes(column)
   if (connection.includes('team_name') !== variable.includes('team_name'))
-    return { text: 'Airflow of an unknown version', lines: [] }
+    return { text: 'unknown Airflow version', lines: [] }
   if (has('team_name')) return { text: 'Airflow 3.2 or newer', lines: ['3.2', '3.3'] }
   if (has('team_id')) return { text: 'Airflow 3.1', lines: ['3.1'] }
   return has('description') && has('is_extra_encrypted')
@@ -76,7 +76,7 @@ function byColumns({ connection, variable }: Catalogue): Omit<AirflowLines, 'fac
     : { text: 'Airflow older than 2.0', lines: [] }
 }
 
-/** A name from the database, in a form that is safe to print in a terminal. */
+/** Quotes and truncates a name from the database, so that it is safe to print in a terminal. */
 export function shown(name: string): string {
   return JSON.stringify(name.slice(0, 60))
 }

@@ -1,13 +1,13 @@
-/** What a database reports about its own tables. */
+/** The information about Airflow's tables that is read from a database's system catalogue. */
 
-/** What an engine's catalogue says, in its own order; a table that is not there has no columns. */
+/** The columns of Airflow's tables, in the order that the database reports them. A missing table has no columns. */
 export interface Catalogue {
-  /** The schema (MySQL: the database) in which the tables are. */
+  /** The schema (in MySQL, the database) that contains the tables. */
   readonly schema: string | undefined
   readonly connection: readonly string[]
   readonly variable: readonly string[]
-  /** Whether there is a table `team` that this user may read. Airflow 3.1 keeps the names of teams there. */
+  /** Whether a `team` table exists and this user can read it. Airflow 3.1 stores team names in that table. */
   readonly hasTeams: boolean
-  /** The revision that alembic keeps, where it may be read. */
+  /** The Alembic revision, if this user can read it. */
   readonly revision: string | undefined
 }

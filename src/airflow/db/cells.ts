@@ -1,23 +1,23 @@
 /**
- * Turns a row from a database driver into a `RawRow`, which is the same for all drivers.
+ * Converts a row from any database driver to a `RawRow`.
  *
- * Bytes that are not text are not guessed at. The column is named in `unreadable`, and its value becomes a digest,
- * which shows whether the row has been edited since.
+ * Bytes that are not valid text are never guessed at. The column is listed in `unreadable` and its value is replaced
+ * with a digest, which is enough to detect later edits to the row.
  */
 import { createHash } from 'node:crypto'
 import type { Columns, RawRow, TableName } from './database.ts'
 import { FLAGS, type Shape } from './tables.ts'
 
-/** Name of the column that has the team's name, which a join adds to those of the table (`sql.ts`). */
+/** The alias of the team name column that the join in `sql.ts` adds to each row. */
 export const TEAM_ALIAS = 'plenum_team'
 
-/** Decodes bytes in the encoding of the database. Undefined when they are not text. */
+/** Decodes bytes in the database's encoding. Returns undefined if they are not valid text. */
 export type Decode = (bytes: Uint8Array) => string | undefined
 
 export function textDecoder(encoding: string = 'utf-8'): Decode {
   return (bytes) => {
     try {
-      // A new decoder each time, because one that has failed keeps half of what it has seen.
+      // Create a new decoder each time, because a decoder that has failed retains part of its input.
       return new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(bytes)
     } catch (error) {
       if (error instanceof TypeError) return undefined
@@ -66,7 +66,7 @@ function cellValue(name: string, cell: unknown, decode: Decode): Cell {
       ? { kind: 'bytes', digest: `sha256:${createHash('sha256').update(cell).digest('hex')}` }
       : { kind: 'value', value: text }
   }
-  // bigint of SQLite, dates of a column whose type somebody changed.
+  // The cell is a SQLite bigint, or a date or other value from a column whose type was changed.
   return {
     kind: 'value',
     value: cell instanceof Date ? cell.toISOString() : typeof cell === 'bigint' ? String(cell) : JSON.stringify(cell),

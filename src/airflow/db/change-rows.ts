@@ -1,8 +1,8 @@
 /**
- * Changes rows of Airflow's tables inside a transaction that the caller begins and ends.
+ * Changes rows in Airflow's tables, inside a transaction that the caller manages.
  *
- * Invariant: a row is locked, read, compared with what the caller saw, and only then changed. The comparison is made
- * here and not in SQL: MySQL's collations take "A" for "a" and ignore blanks at the end.
+ * Invariant: each row is locked, read and compared with what the caller saw before it is changed. The comparison is
+ * done here rather than in SQL, because MySQL's collations ignore case and trailing spaces.
  */
 import { AirflowDatabaseError } from './errors.ts'
 import { rawRow } from './cells.ts'
@@ -11,7 +11,7 @@ import type { DatabaseReader, SqlValue } from './engine.ts'
 import { type Dialect, deleteRow, insertRow, selectForUpdate, updateRow } from './sql.ts'
 import type { Shape } from './tables.ts'
 
-/** @throws {AirflowDatabaseError} 'finish-row-changed': roll back. */
+/** Applies the changes. @throws {AirflowDatabaseError} 'finish-row-changed', after which the caller must roll back. */
 export async function changeRowsIn(
   reader: Pick<DatabaseReader, 'query' | 'dialect' | 'decode'>,
   changes: readonly RowChange[],
@@ -27,7 +27,7 @@ export async function changeRowsIn(
   }
 }
 
-/** Changes only columns that the table has. */
+/** Builds the INSERT, UPDATE or DELETE statement for a change. Columns that the table does not have are ignored. */
 export function statementFor(
   { table, rowId, before, after }: RowChange,
   shape: Shape,
@@ -41,7 +41,7 @@ export function statementFor(
     : { sql: updateRow(table, names, shape, dialect), values: [...values, rowId] }
 }
 
-/** Compares the columns that the caller saw. Bytes that are not text never count as the same. */
+/** Checks whether a row still has the column values that the caller saw. A row with undecodable bytes never matches. */
 function isSame(now: RawRow | undefined, before: Columns | undefined): boolean {
   if (now === undefined || before === undefined) return now === undefined && before === undefined
   if (now.unreadable !== undefined) return false
@@ -51,8 +51,8 @@ function isSame(now: RawRow | undefined, before: Columns | undefined): boolean {
 export function rowChanged({ table, rowId, before, after }: RowChange): AirflowDatabaseError {
   const key = (before ?? after)?.[table === 'connection' ? 'conn_id' : 'key']
   const name = typeof key === 'string' ? `${table} ${JSON.stringify(key)} (row ${rowId})` : `${table} row ${rowId}`
-  const text = before === undefined ? 'is there again' : 'is no longer as it was read'
+  const text = before === undefined ? 'exists again' : 'was modified after it was read'
   return new AirflowDatabaseError('finish-row-changed', `${name} ${text}; nothing was changed`, {
-    hint: 'somebody edited it in Airflow meanwhile: import again, then finish',
+    hint: 'the row was edited in Airflow in the meantime; import again, then run --finish',
   })
 }

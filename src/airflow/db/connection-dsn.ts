@@ -1,10 +1,10 @@
-/** Turns a PostgreSQL or MySQL connection of Airflow into the parameters of a login over TCP. Pure. */
+/** Converts an Airflow connection for PostgreSQL or MySQL to the parameters for logging in over TCP. Pure. */
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import type { ServerDsn } from './dsn.ts'
 import { mysqlTls, postgresTls } from './dsn-tls.ts'
 
 /**
- * `fields` has the connection's fields by their dotted names, such as `extra.ssl.ca`.
+ * Builds the login parameters. `fields` contains the connection's fields by dotted name, such as `extra.ssl.ca`.
  * @throws {AirflowDatabaseError} 'import-dsn' for an unknown TLS mode
  */
 export function connectionDsn(kind: ServerDsn['kind'], fields: ReadonlyMap<string, Sensitive<string>>): ServerDsn {

@@ -1,62 +1,65 @@
 /**
- * The interface to Airflow's database: the tables `connection` and `variable`, read in one consistent state and changed
- * in one transaction.
+ * The interface to the `connection` and `variable` tables of Airflow's database. They are read as one consistent
+ * snapshot and changed in one transaction.
  *
- * Invariant: reading changes nothing; for SQLite not even a file beside the database is written. The drivers' own error
- * texts may quote rows, statements and users, and never leave this folder: each failure is an `AirflowDatabaseError`
- * with a code.
+ * Invariant: reading changes nothing, and for SQLite does not even create a file next to the database. Driver error
+ * messages never leave this folder, because they may quote rows, statements and user names. Every failure is an
+ * `AirflowDatabaseError` with a code.
  */
 import type { AirflowLines } from './airflow-line.ts'
 import type { DatabaseTarget } from './dsn.ts'
 
 export type TableName = 'connection' | 'variable'
 
-/** The flags as booleans on every engine; text as text, ciphertext stays ciphertext. */
+/** A row's values by column name. Flags are booleans on every engine, and encrypted values stay encrypted. */
 export type Columns = Readonly<Record<string, string | number | boolean | null>>
 
 export interface RawRow {
   readonly table: TableName
   readonly rowId: number
-  /** conn_id, or key. */
+  /** The conn_id of a connection, or the key of a variable. */
   readonly key: string
-  /** The columns that Plenum knows and this database has, without `id`. */
+  /** The values of the columns that Plenum supports and this database has, except `id`. */
   readonly columns: Columns
-  /** The name of the row's team, where the row has only its id (Airflow 3.1). */
+  /** The name of the row's team in Airflow 3.1, where the row itself has only a team id. */
   readonly team?: string | undefined
-  /** Columns whose bytes are not text. In `columns` they have a digest, which only shows whether they changed. */
+  /**
+   * The columns whose bytes are not valid text. `columns` contains a digest for each, which is only good for detecting
+   * changes.
+   */
   readonly unreadable?: readonly string[] | undefined
 }
 
 export interface RowChange {
   readonly table: TableName
   readonly rowId: number
-  /** The row as it must still be. Undefined: there must be no such row. */
+  /** The expected current values of the row. Undefined means that the row must not exist. */
   readonly before: Columns | undefined
-  /** The row as it is to be. Undefined: it is deleted. */
+  /** The new values of the row. Undefined deletes the row. */
   readonly after: Columns | undefined
 }
 
 export interface DatabaseOptions {
   readonly target: DatabaseTarget
-  /** `write` is for `--finish` alone. */
+  /** Only `--finish` needs `write` access. */
   readonly access: 'read' | 'write'
   /** Time limit for connecting and for each statement, in ms. Default 15 s. */
   readonly timeoutMs?: number
-  /** For the Python that writes to an SQLite file. Default: the variables of this process. */
+  /** The environment of the Python process that writes to a SQLite file. Defaults to this process's environment. */
   readonly env?: NodeJS.ProcessEnv | undefined
 }
 
 export interface DatabaseDescription {
-  /** The versions whose tables look like these. */
+  /** The Airflow versions that match the database schema. */
   readonly airflow: AirflowLines
-  /** Sentences for the report, the one about `airflow` among them. */
+  /** Facts about the database to show in the report, including the detected Airflow version. */
   readonly facts: readonly string[]
 }
 
-/** Identifies a database, even if two are reached by the same name, or one by two names. */
+/** Identifies a database, even if two databases share an address or one database has two addresses. */
 export interface DatabaseIdentity {
   readonly id: string
-  /** The target's label. */
+  /** The display name of the database, from `DatabaseTarget.label`. */
   readonly label: string
 }
 
@@ -64,16 +67,19 @@ export interface AirflowDatabase {
   readonly target: DatabaseTarget
   describe(): Promise<DatabaseDescription>
   identity(): Promise<DatabaseIdentity>
-  /** Gives all connections, then all variables, each ordered by row id. All are of the same moment. */
+  /**
+   * Passes all connections and then all variables to `onRows`, each ordered by row id. All rows come from one snapshot.
+   */
   readRows(onRows: (rows: readonly RawRow[]) => void, signal?: AbortSignal): Promise<void>
   /**
-   * Calls `onNotify` when the tables change; PostgreSQL alone can do so, see `NOTIFY_SQL`. It is also called when the
-   * channel was lost, as something may have changed meanwhile. The next `readRows` brings a lost channel back.
+   * Calls `onNotify` when the tables change. Only PostgreSQL supports this (see `NOTIFY_SQL`). `onNotify` is also
+   * called when the channel is lost, because a change may have been missed. The next `readRows` reconnects the channel.
    */
   listen?(onNotify: () => void): Promise<void>
   /**
-   * Makes all changes or none. @throws {AirflowDatabaseError} 'finish-row-changed' when a row is no longer as `before`
-   * says: then nothing was changed.
+   * Applies all changes atomically.
+   * @throws {AirflowDatabaseError} 'finish-row-changed' if a row no longer matches `before`, in which case nothing was
+   * changed.
    */
   changeRows(changes: readonly RowChange[]): Promise<void>
   close(): Promise<void>

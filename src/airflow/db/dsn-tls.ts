@@ -1,22 +1,23 @@
 /**
- * Reads the TLS options of a database URL, which are those of the Python drivers, and the certificate files that they
- * name.
+ * Parses the TLS options in a database URL, as the Python drivers name them, and reads the certificate files that they
+ * refer to.
  *
- * The default is that of libpq and libmysqlclient: TLS where the server has it, otherwise clear text, and the
- * certificate is not checked. A CA file makes it checked for MySQL, and for PostgreSQL with `sslmode=require`.
+ * The default is the same as in libpq and libmysqlclient: use TLS if the server supports it, fall back to plaintext,
+ * and do not verify the certificate. Specifying a CA file turns on verification for MySQL, and for PostgreSQL with
+ * `sslmode=require`.
  */
 import { readBytes, textWithGaps } from '../../base/text/index.ts'
 import { AirflowDatabaseError } from './errors.ts'
 
 /**
- * `prefer`: clear text when the server has no TLS. `require`: always encrypted, but the certificate is not checked.
- * `verify-ca`: the certificate is checked, but not the name in it.
+ * `prefer` falls back to plaintext if the server has no TLS. `require` always encrypts but does not verify the
+ * certificate. `verify-ca` verifies the certificate but not the host name.
  */
 export type TlsMode = 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full'
 
 export interface TlsWish {
   readonly mode: TlsMode
-  /** Paths of PEM files. */
+  /** `ca`, `cert` and `key` are paths of PEM files. */
   readonly ca: string | undefined
   readonly cert: string | undefined
   readonly key: string | undefined
@@ -29,13 +30,15 @@ const POSTGRES_MODES: ReadonlyMap<string, TlsMode> = new Map([
   ['require', 'require'],
   ['verify-ca', 'verify-ca'],
   ['verify-full', 'verify-full'],
-  // asyncpg and pg8000 take these too.
+  // asyncpg and pg8000 also accept these values.
   ['true', 'require'],
   ['false', 'disable'],
 ])
 
 /**
- * @throws {AirflowDatabaseError} 'import-dsn' for an unknown mode, as it may have been meant to protect the connection.
+ * Parses the TLS options of a PostgreSQL URL.
+ * @throws {AirflowDatabaseError} 'import-dsn' for an unknown mode, because ignoring it could leave the connection
+ * unprotected.
  */
 export function postgresTls(query: URLSearchParams): TlsWish {
   const name = query.get('sslmode') ?? query.get('ssl') ?? 'prefer'
@@ -44,7 +47,8 @@ export function postgresTls(query: URLSearchParams): TlsWish {
   const root = query.get('sslrootcert')
   const system = root === 'system'
   const ca = root === null || root === '' || system ? undefined : root
-  // libpq: with a root certificate `require` checks the chain, and `system` checks everything.
+  // As in libpq, `require` with a root certificate verifies the chain, and `sslrootcert=system` verifies the host name
+  // too.
   const mode = system ? 'verify-full' : asked === 'require' && ca !== undefined ? 'verify-ca' : asked
   return { mode, ca, cert: query.get('sslcert') || undefined, key: query.get('sslkey') || undefined }
 }
@@ -83,16 +87,12 @@ function isTrue(query: URLSearchParams, name: string): boolean {
 }
 
 function unknownMode(name: string, modes: ReadonlyMap<string, TlsMode>): AirflowDatabaseError {
-  return new AirflowDatabaseError(
-    'import-dsn',
-    `the database URL cannot be used: its ${name} is not one that the driver knows`,
-    {
-      hint: `it is one of ${[...modes.keys()].join(', ')}`,
-    },
-  )
+  return new AirflowDatabaseError('import-dsn', `cannot use the database URL: unsupported ${name} value`, {
+    hint: `use one of: ${[...modes.keys()].join(', ')}`,
+  })
 }
 
-/** The contents of the files that the URL names. @throws {AirflowDatabaseError} 'import-database-tls' */
+/** Reads the certificate and key files that the URL specifies. @throws {AirflowDatabaseError} 'import-database-tls' */
 export function readTlsFiles({ ca, cert, key }: TlsWish): Partial<Record<'ca' | 'cert' | 'key', string>> {
   return {
     ...(ca === undefined ? {} : { ca: readPem('CA', ca) }),
@@ -107,9 +107,9 @@ function readPem(what: string, path: string): string {
   } catch (cause) {
     throw new AirflowDatabaseError(
       'import-database-tls',
-      `the ${what} file of the database URL cannot be read: ${path}`,
+      `cannot read the ${what} file specified in the database URL: ${path}`,
       {
-        hint: 'is the path right here, outside of the container that Airflow runs in?',
+        hint: "check that the path is valid on this machine, not only inside Airflow's container",
         cause,
       },
     )

@@ -1,15 +1,15 @@
 /**
- * Reads `sql_alchemy_conn`, the URL by which Airflow reaches its database, by SQLAlchemy's rules.
+ * Parses `sql_alchemy_conn`, Airflow's database URL, following SQLAlchemy's rules.
  *
  *   postgresql+psycopg2://user:p%40ss@db.example.com:5432/airflow?sslmode=verify-full&sslrootcert=/etc/ca.pem
  *   mysql+pymysql://user:…@db/airflow?unix_socket=/run/mysqld/mysqld.sock
  *   sqlite:////home/airflow/airflow.db
  *
- * Invariant: no error and no label holds user, password or query. A host, database or query with "@" in it is refused,
- * because it probably holds a part of a password that was not percent-encoded.
+ * Invariant: errors and labels never contain the user, password or query. A host, database or query that contains "@"
+ * is rejected, because it probably includes part of a password that was not percent-encoded.
  *
- * The driver in the URL (`+psycopg2`) is ignored. Drivers differ in the names of a few parameters, and the common ones
- * are understood. Other parameters are ignored, as they are meant for the Python driver.
+ * The driver name (`+psycopg2`) is ignored. Drivers use different names for a few parameters, and the common names are
+ * supported. Other parameters are ignored, because they are meant for the Python driver.
  */
 import { resolve } from 'node:path'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -21,16 +21,19 @@ export type DatabaseKind = 'postgres' | 'mysql' | 'sqlite'
 
 export interface DatabaseTarget {
   readonly kind: DatabaseKind
-  /** Without the driver's name. */
+  /** The database URL, without the driver name. */
   readonly dsn: Sensitive<string>
-  /** For people, without credentials: `PostgreSQL at db.example.com:5432/airflow`. */
+  /** The display name, without credentials: `PostgreSQL at db.example.com:5432/airflow`. */
   readonly label: string
-  /** `[database] sql_alchemy_schema`. */
+  /** The value of Airflow's `[database] sql_alchemy_schema` setting. */
   readonly schema: string | undefined
 }
 
 export interface Endpoint {
-  /** With `socket`, `path` is its folder for PostgreSQL and the socket itself for MySQL. */
+  /**
+   * For `socket`, `path` is the socket's folder in PostgreSQL and the socket file in MySQL. For `tcp`, `path` is the
+   * host.
+   */
   readonly kind: 'tcp' | 'socket'
   readonly path: string
   readonly port: number
@@ -40,17 +43,17 @@ export interface ServerDsn {
   readonly kind: 'postgres' | 'mysql'
   readonly user: string | undefined
   readonly password: string | undefined
-  /** At least one; tried in this order. */
+  /** The servers to try, in order. */
   readonly endpoints: readonly [Endpoint, ...Endpoint[]]
   readonly database: string
   readonly tls: TlsWish
-  /** PostgreSQL's `options`: `-csearch_path=airflow`. */
+  /** PostgreSQL's `options` parameter, such as `-csearch_path=airflow`. */
   readonly options: string | undefined
 }
 
 export interface SqliteDsn {
   readonly kind: 'sqlite'
-  /** Absolute. */
+  /** The absolute path of the database file. */
   readonly path: string
 }
 
@@ -77,24 +80,25 @@ const KINDS: ReadonlyMap<string, DatabaseKind> = new Map([
   ['sqlite', 'sqlite'],
 ])
 
-/** Splits a URL into its parts as SQLAlchemy does. A password may hold everything but "@". */
+/** Splits a URL into its parts as SQLAlchemy does. A password may contain any character except "@". */
 const URL_PARTS =
   /^(?<name>[\w+]+):\/\/(?:(?<user>[^:/]*)(?::(?<password>[^@]*))?@)?(?:\[(?<v6>[^/?\]]+)\]|(?<host>[^/:?]*))(?::(?<port>[^/?]*))?(?:\/(?<database>[^?]*))?(?:\?(?<query>.*))?$/su
 
 /**
- * What the URL says, with the credentials in clear, for the code that connects.
+ * Parses a URL into connection parameters. The result contains plaintext credentials, so it is only for code that
+ * connects.
  * @throws {AirflowDatabaseError} 'import-dsn'
  */
 export function readDsn(dsn: Sensitive<string>): Dsn {
   const parts = URL_PARTS.exec(dsn.reveal().trim())?.groups
-  if (parts === undefined) throw refused('it is not a URL such as postgresql://user:password@host:5432/airflow')
+  if (parts === undefined) throw refused('expected a URL such as postgresql://user:password@host:5432/airflow')
   const kind = KINDS.get((parts['name'] ?? '').split('+', 1)[0]?.toLowerCase() ?? '')
-  if (kind === undefined) throw refused('its scheme is not one of postgresql, mysql and sqlite')
+  if (kind === undefined) throw refused('the scheme must be postgresql, mysql or sqlite')
   if (parts['query']?.includes('@') === true) throw spilled('query')
   const query = new URLSearchParams(parts['query'] ?? '')
   if (kind === 'sqlite') return sqliteDsn(parts, query)
   const database = parts['database'] || query.get('dbname') || query.get('database') || ''
-  if (database === '') throw refused('it names no database after the host')
+  if (database === '') throw refused('missing database name after the host')
   if (/[@\s\p{Cc}]/u.test(database)) throw spilled('database')
   return {
     kind,
@@ -111,10 +115,10 @@ type Parts = Readonly<Record<string, string | undefined>>
 
 const POSTGRES_PORT = 5432
 const MYSQL_PORT = 3306
-/** Where Debian, Red Hat and the official images put it; libpq looks there when no host is given. */
+/** The socket folder on Debian, Red Hat and the official images, which libpq uses if no host is specified. */
 const POSTGRES_SOCKETS = '/var/run/postgresql'
 
-/** `?host=` may come several times or hold a list, with `?port=` beside it. */
+/** Returns the servers of a PostgreSQL URL. `?host=` and `?port=` may be repeated or contain comma-separated lists. */
 function postgresEndpoints(parts: Parts, query: URLSearchParams): [Endpoint, ...Endpoint[]] {
   const ports = query.getAll('port').flatMap((text) => text.split(','))
   const own = parts['v6'] ?? parts['host'] ?? ''
@@ -148,7 +152,7 @@ function portOf(text: string | undefined, fallback: number): number {
   if (text === undefined || text === '') return fallback
   const port = /^\d{1,5}$/.test(text) ? Number(text) : 0
   if (port < 1 || port > 65_535) {
-    throw refused('what follows the host and ":" is no port; is a ":", "/" or "@" in the password not percent-encoded?')
+    throw refused('invalid port after the host; check that any ":", "/" or "@" in the password is percent-encoded')
   }
   return port
 }
@@ -160,10 +164,10 @@ function credential(text: string | undefined, otherwise: string | null): string 
 function sqliteDsn(parts: Parts, query: URLSearchParams): SqliteDsn {
   const { user, host, v6, port, database = '' } = parts
   if (user !== undefined || (host ?? '') !== '' || v6 !== undefined || port !== undefined) {
-    throw refused('a SQLite URL has three slashes before the path, four when the path is absolute')
+    throw refused('a SQLite URL needs three slashes before a relative path, or four for an absolute path')
   }
   const path = query.get('uri') === 'true' ? database.replace(/^file:/, '') : database
-  if (path === '' || path === ':memory:') throw refused('it is a database in memory, which no other process can read')
+  if (path === '' || path === ':memory:') throw refused('Plenum cannot read an in-memory database of another process')
   return { kind: 'sqlite', path: resolve(path) }
 }
 
@@ -177,7 +181,7 @@ export function labelOf(dsn: Dsn): string {
     : `${product} at ${where}/${dsn.database}`
 }
 
-/** `db.example.com:5432`, `[::1]:5432`, `socket /run/postgresql`. */
+/** Formats an endpoint for display: `db.example.com:5432`, `[::1]:5432`, `socket /run/postgresql`. */
 export function nameOf({ kind, path, port }: Endpoint): string {
   if (kind === 'socket') return `socket ${path}`
   return path.includes(':') ? `[${path}]:${port}` : `${path}:${port}`
@@ -185,17 +189,17 @@ export function nameOf({ kind, path, port }: Endpoint): string {
 
 function spilled(part: string): AirflowDatabaseError {
   return refused(
-    `its ${part} holds characters that no ${part} has; is a special character in the password not percent-encoded?`,
+    `the ${part} contains invalid characters; check that special characters in the password are percent-encoded`,
   )
 }
 
 function refused(what: string): AirflowDatabaseError {
-  return new AirflowDatabaseError('import-dsn', `the database URL cannot be used: ${what}`, {
+  return new AirflowDatabaseError('import-dsn', `cannot use the database URL: ${what}`, {
     hint: 'write "@" in a password as %40, "/" as %2F, ":" as %3A and "%" as %25',
   })
 }
 
-/** The URL of a SQLite file, which is Airflow's default. */
+/** Returns the URL of a SQLite file, which is Airflow's default kind of database. */
 export function sqliteUrl(path: string): Sensitive<string> {
   return sensitive(`sqlite:///${path}`)
 }

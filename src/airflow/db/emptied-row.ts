@@ -1,8 +1,8 @@
 /**
- * The form in which `--finish` leaves a row. The row stays, so that people see where the secret went, and is empty, so
- * that Airflow cannot fall back on it.
+ * Defines the emptied row that `--finish` leaves behind. The row remains so that users can see where the secret went,
+ * and it is emptied so that Airflow cannot fall back to it.
  *
- * Invariant: `isEmptied` is true for exactly that form. When somebody has filled in a single field, the row counts as
+ * Invariant: `isEmptied` is true only for exactly this form. If a user fills in even one field, the row counts as
  * edited.
  */
 import type { Columns, RawRow } from './database.ts'
@@ -28,6 +28,6 @@ function blank(name: string, value: Columns[string]): Columns[string] {
   if (KEPT.has(name)) return value
   if (FLAGS.has(name)) return false
   if (name === 'description') return EMPTIED_DESCRIPTION
-  // A variable without a value fails in Airflow's own list of variables.
+  // Use an empty string for `val`, because a variable with a NULL value breaks Airflow's own variable list.
   return name === 'val' ? '' : null
 }

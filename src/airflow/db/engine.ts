@@ -1,8 +1,8 @@
 /**
- * What `open.ts` needs from a database engine. There are three implementations: `postgres.ts`, `mysql.ts` and
+ * The interface that `open.ts` requires from a database engine. It is implemented by `postgres.ts`, `mysql.ts` and
  * `sqlite.ts`.
  *
- * They throw only `AirflowDatabaseError`s.
+ * Implementations throw only `AirflowDatabaseError`.
  */
 import type { Decode } from './cells.ts'
 import type { RowChange } from './database.ts'
@@ -14,14 +14,14 @@ export type SqlValue = string | number | boolean | null
 
 export type SqlRow = Readonly<Record<string, unknown>>
 
-/** What a server sends of a SCRAM verifier at login. `salt` is base64. */
+/** The parts of a SCRAM verifier that the server sends at login. `salt` is base64. */
 export interface ScramSalt {
   readonly salt: string
   readonly iterations: number
 }
 
 export interface Session {
-  /** Only after a PostgreSQL login with SCRAM. */
+  /** Set only after a PostgreSQL login with SCRAM. */
   readonly scramSalt?: ScramSalt | undefined
   /** Only for PostgreSQL: false if the server did not ask for a password, as with `trust` in pg_hba.conf. */
   readonly usedPassword?: boolean
@@ -31,20 +31,26 @@ export interface Session {
 export interface DatabaseReader extends Session {
   readonly dialect: Dialect
   readonly decode: Decode
-  /** A text that identifies the server and the database on it, without the schema; for SQLite the path of the file. */
+  /**
+   * Returns a string that identifies the server and database, without the schema. For SQLite it is based on the file
+   * path.
+   */
   identity(): Promise<string>
-  /** @throws {AirflowDatabaseError} 'import-database-permission' when the tables are there and may not be read. */
+  /**
+   * Reads the columns of Airflow's tables.
+   * @throws {AirflowDatabaseError} 'import-database-permission' if the tables exist but this user cannot read them.
+   */
   catalogue(): Promise<Catalogue>
 }
 
 export interface Engine {
   /**
-   * Runs `work` in one transaction that cannot change anything and sees the state of one moment. Connects again when
-   * the connection was lost, and cuts it when a statement takes too long.
+   * Runs `work` in a read-only transaction that sees one consistent snapshot. Reconnects if the connection was lost,
+   * and closes the connection if a statement times out.
    */
   read<T>(work: (reader: DatabaseReader) => Promise<T>): Promise<T>
   /**
-   * Makes all changes or none. Compares and writes under a lock.
+   * Applies all changes atomically. Each row is compared and written under a lock.
    * @throws {AirflowDatabaseError} 'finish-row-changed'
    */
   change(changes: readonly RowChange[], shape: Shape): Promise<void>
@@ -53,6 +59,6 @@ export interface Engine {
 }
 
 export interface ServerEngine extends Engine {
-  /** Runs `work` in one transaction that may change anything. */
+  /** Runs `work` in a read-write transaction. */
   write<T>(work: (session: Session) => Promise<T>): Promise<T>
 }

@@ -6,14 +6,14 @@ export type Failure =
   | 'host'
   | 'timeout'
   | 'login'
-  /** The login is refused because of where it comes from. */
+  /** The server does not accept logins from this client address. */
   | 'origin'
   | 'locked'
   | 'expired'
   | 'password-policy'
   | 'unknown'
   | 'tls'
-  /** TLS is required, and the server does not offer it. */
+  /** TLS is required, but the server does not support it. */
   | 'no-tls'
   | 'permission'
   | 'tables'
@@ -24,11 +24,11 @@ export type Failure =
   | 'changed'
 
 /**
- * Airflow's database, or the settings that lead to it, cannot be used: wrong URL, no such server, tables of another
- * program. The code is `import-…` or `finish-row-changed`.
+ * Thrown if Airflow's database or its connection settings cannot be used, for example because the URL is wrong, the
+ * server is not found or the tables are not Airflow's. The code is `import-…` or `finish-row-changed`.
  */
 export class AirflowDatabaseError extends CodedError<FindingCode> {
   override readonly name = 'AirflowDatabaseError'
-  /** Set if a driver's error was recognised. */
+  /** The kind of failure, if the driver's error was recognised. */
   failure: Failure | undefined
 }

@@ -1,13 +1,13 @@
 /**
- * Turns an error of a database driver into an `AirflowDatabaseError` with a code and a hint.
+ * Converts a database driver's error to an `AirflowDatabaseError` with a code and a hint.
  *
- * Invariant: of a driver's error only its code is passed on. Its text names users, its details quote whole rows, and
- * MySQL's errors carry the statement. For the same reason there is no `cause`.
+ * Invariant: only the driver's error code is passed on, and `cause` is never set. A driver's message may include user
+ * names, its details may quote whole rows, and MySQL errors include the statement.
  */
 import type { FindingCode } from '../../base/findings/index.ts'
 import { AirflowDatabaseError, type Failure } from './errors.ts'
 
-/** SQLSTATEs of PostgreSQL, names of MySQL's errors, and what the system and TLS say. */
+/** Maps PostgreSQL SQLSTATEs, MySQL error names, and system and TLS error codes to kinds of failure. */
 const FAILURES: ReadonlyMap<string, Failure> = new Map([
   ['ECONNREFUSED', 'refused'],
   ['ENOENT', 'refused'],
@@ -28,7 +28,7 @@ const FAILURES: ReadonlyMap<string, Failure> = new Map([
   ['ER_USER_IS_BLOCKED', 'locked'],
   ['ER_MUST_CHANGE_PASSWORD', 'expired'],
   ['ER_MUST_CHANGE_PASSWORD_LOGIN', 'expired'],
-  // MySQL 8.4 also answers so for some users that do not exist.
+  // MySQL 8.4 also returns this error for some users that do not exist.
   ['ER_PLUGIN_IS_NOT_LOADED', 'login'],
   ['ER_HOST_NOT_PRIVILEGED', 'origin'],
   ['ER_HOST_IS_BLOCKED', 'origin'],
@@ -76,21 +76,24 @@ const FAILURES: ReadonlyMap<string, Failure> = new Map([
   ['ER_DUP_ENTRY', 'changed'],
 ])
 
-/** The driver gives these errors of MariaDB the names that their numbers have in MySQL, where they are about bulk loads. */
+/**
+ * The correct names of two MariaDB errors. The driver mislabels them, because the same numbers are bulk load errors in
+ * MySQL.
+ */
 const MARIADB_CODES: ReadonlyMap<unknown, string> = new Map([
   [4150, 'ER_USER_IS_BLOCKED'],
   [4151, 'ER_ACCOUNT_HAS_BEEN_LOCKED'],
 ])
 
-/** What was tried. `label` is that of the target. */
+/** Describes the attempted database access, for error messages. `label` is the database's display name. */
 export interface Attempt {
   readonly label: string
   readonly access: 'read' | 'write'
-  /** `public`, or MySQL's database: for the statements of a hint. */
+  /** The schema, such as `public`, or the MySQL database. Used in the GRANT statements of a hint. */
   readonly schema: string | undefined
 }
 
-/** The error to throw for what a driver threw. An `AirflowDatabaseError` is returned as it is. */
+/** Converts a driver's error to an `AirflowDatabaseError`. An `AirflowDatabaseError` is returned unchanged. */
 export function failureOf(error: unknown, attempt: Attempt): AirflowDatabaseError {
   if (error instanceof AirflowDatabaseError) return error
   const code = codeOf(error)
@@ -99,16 +102,16 @@ export function failureOf(error: unknown, attempt: Attempt): AirflowDatabaseErro
     const suffix = code === undefined ? '' : ` (${code})`
     return new AirflowDatabaseError(
       'import-database-failed',
-      `${attempt.label}: the database refused what Plenum asked${suffix}`,
+      `${attempt.label}: the database rejected the request${suffix}`,
       {
-        hint: 'its own log says more; the tables may be those of an Airflow that Plenum does not know',
+        hint: "check the database server's log; the tables may belong to an Airflow version that Plenum does not support",
       },
     )
   }
   return failed(failure, attempt)
 }
 
-/** The error for a failure that another part of this folder has recognised itself. */
+/** Creates the error for a known kind of failure. */
 export function failed(failure: Failure, attempt: Attempt): AirflowDatabaseError {
   const { code, text, hint } = MESSAGES[failure](attempt)
   return Object.assign(new AirflowDatabaseError(code, `${attempt.label}: ${text}`, { hint }), { failure })
@@ -134,27 +137,27 @@ interface FailureMessage {
 const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> = {
   refused: () => ({
     code: 'import-database-refused',
-    text: 'nothing answers there',
-    hint: 'is the database running, and can it be reached from this machine? in Compose its port must be published',
+    text: 'cannot connect to the server',
+    hint: 'check that the database is running and reachable from this machine; with Compose, its port must be published',
   }),
   host: () => ({
     code: 'import-database-host',
-    text: 'the host is not known',
-    hint: 'a name of a Compose service or a Kubernetes one works only inside; use the address it has from here',
+    text: 'unknown host',
+    hint: 'use an address that works from this machine; Compose and Kubernetes service names resolve only inside their network',
   }),
   timeout: () => ({
     code: 'import-database-timeout',
-    text: 'no answer in time',
-    hint: 'a firewall may drop what is sent, or a lock may hold the tables',
+    text: 'timed out waiting for the database',
+    hint: 'check whether a firewall is dropping the traffic or the tables are locked',
   }),
   login: () => ({
     code: 'import-database-login',
-    text: 'the database does not let this user in',
-    hint: 'check user and password in the URL (percent-encoded?), and whether the server takes this user from this machine',
+    text: 'login failed',
+    hint: 'check that the user and password in the URL are correct and percent-encoded, and that the user may log in from this machine',
   }),
   origin: () => ({
     code: 'import-database-login',
-    text: 'the database does not let this user in from this machine',
+    text: 'this user is not allowed to log in from this machine',
     hint: "check pg_hba.conf (PostgreSQL) or the account's host (MySQL), and whether the server requires TLS",
   }),
   locked: () => ({
@@ -174,32 +177,32 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
   }),
   unknown: () => ({
     code: 'import-database-unknown',
-    text: 'the server has no database of this name',
-    hint: 'check what follows the last "/" of the URL',
+    text: 'the database does not exist on this server',
+    hint: 'check the database name after the last "/" in the URL',
   }),
   tls: () => ({
     code: 'import-database-tls',
-    text: 'the server and the URL do not agree about TLS',
-    hint: 'sslmode and sslrootcert (PostgreSQL) or ssl_mode and ssl_ca (MySQL) in the URL decide about it',
+    text: "the TLS settings in the URL do not match the server's",
+    hint: 'check sslmode and sslrootcert (PostgreSQL) or ssl_mode and ssl_ca (MySQL) in the URL',
   }),
   'no-tls': (attempt) => MESSAGES.tls(attempt),
   permission: (attempt) => ({
     code: 'import-database-permission',
-    text: `this user may not ${attempt.access === 'read' ? 'read' : 'change'} Airflow's tables`,
+    text: `this user does not have permission to ${attempt.access === 'read' ? 'read' : 'change'} Airflow's tables`,
     hint: grants(attempt),
   }),
   tables: (attempt) => ({
     code: 'import-database-tables',
-    text: 'there are no tables "connection" and "variable"',
+    text: 'tables "connection" and "variable" not found',
     hint:
       attempt.schema === undefined
-        ? 'is this the database of Airflow? has `airflow db migrate` run? for another schema than the default give --schema'
-        : 'is this the database and the schema of Airflow? has `airflow db migrate` run?',
+        ? "check that this is Airflow's database and that `airflow db migrate` has run; for a non-default schema, pass --schema"
+        : "check that this is Airflow's database and schema, and that `airflow db migrate` has run",
   }),
   columns: () => ({
     code: 'import-database-columns',
-    text: 'the tables have lost or lack columns that every Airflow has',
-    hint: 'is a migration of Airflow running? otherwise these are not its tables',
+    text: 'the tables are missing columns that every Airflow version has',
+    hint: "check whether an Airflow migration is running; if not, these are not Airflow's tables",
   }),
   busy: () => ({
     code: 'import-database-busy',
@@ -208,39 +211,46 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
   }),
   'read-only': () => ({
     code: 'import-database-read-only',
-    text: 'the database accepts no changes',
-    hint: 'it is a replica, or set to read-only; name the primary one',
+    text: 'the database is read-only',
+    hint: 'connect to the primary; this server is a replica or is set to read-only',
   }),
   lost: () => ({
     code: 'import-database-lost',
     text: 'the connection was lost',
-    hint: 'the database was restarted, or something between closed the connection; try again',
+    hint: 'try again; the database may have restarted, or a proxy or firewall closed the connection',
   }),
   changed: () => ({
     code: 'finish-row-changed',
-    text: 'another row has the id or the name of one that should be restored; nothing was changed',
-    hint: 'rename or delete the new one in Airflow first',
+    text: 'cannot restore a row, because another row has the same id or name; nothing was changed',
+    hint: 'rename or delete the new entry in Airflow first',
   }),
 }
 
 const READ_GRANTS = 'SELECT'
 const WRITE_GRANTS = 'SELECT, INSERT, UPDATE, DELETE'
 
-/** Rights on these two tables are enough. The other tables only tell the names of teams and the version of Airflow. */
+/**
+ * Returns a hint with the required grants. Access to `connection` and `variable` is enough, because the other tables
+ * only provide team names and the Airflow version.
+ */
 function grants({ access, schema, label }: Attempt): string {
-  const rights = access === 'read' ? READ_GRANTS : WRITE_GRANTS
-  if (label.startsWith('SQLite')) return 'read as the user of Airflow, or give this one rights on the file'
+  const privileges = access === 'read' ? READ_GRANTS : WRITE_GRANTS
+  if (label.startsWith('SQLite'))
+    return "run the command as Airflow's user, or give the current user access to the file"
   if (label.startsWith('MySQL')) {
     const tables = ['connection', 'variable'].map(
-      (table) => `GRANT ${rights} ON \`${schema ?? 'airflow'}\`.\`${table}\` TO …`,
+      (table) => `GRANT ${privileges} ON \`${schema ?? 'airflow'}\`.\`${table}\` TO …`,
     )
-    return `its owner grants it: ${tables.join('; ')}`
+    return `ask the database owner to run: ${tables.join('; ')}`
   }
   const place = schema ?? 'public'
-  return `its owner grants it: GRANT USAGE ON SCHEMA "${place}" TO …; GRANT ${rights} ON "${place}".connection, "${place}".variable TO …`
+  return `ask the database owner to run: GRANT USAGE ON SCHEMA "${place}" TO …; GRANT ${privileges} ON "${place}".connection, "${place}".variable TO …`
 }
 
-/** Rejects with 'import-database-timeout', after `onTimeout` has cut the connection. */
+/**
+ * Waits up to `ms` for `work`. On timeout, calls `onTimeout` to close the connection and rejects with
+ * 'import-database-timeout'.
+ */
 export async function inTime<T>(work: Promise<T>, ms: number, attempt: Attempt, onTimeout: () => void): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {

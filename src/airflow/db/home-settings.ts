@@ -1,11 +1,11 @@
 /**
- * Finds the database of an Airflow installation, and the Fernet keys for it, where Airflow itself looks and in the same
- * order: the environment, airflow.cfg, a command, the default. At each step the new name of a setting comes before its
- * old ones.
+ * Finds the database URL and Fernet keys of an Airflow installation. It checks the same sources as Airflow, in the same
+ * order: the environment, airflow.cfg, a command, the default. In each source, a setting's current name takes
+ * precedence over its deprecated names.
  *
- * Values that Airflow takes from its secrets backend (`…_SECRET`) are not read, because the settings would have to be
- * known before that backend can be read. For the database URL that is an error; for the Fernet keys one of the `facts`
- * says so.
+ * Values that Airflow reads from its secrets backend (`…_SECRET`) are not resolved, because the settings must be known
+ * before that backend can be read. For the database URL this is an error. For the Fernet keys it is reported in
+ * `facts`.
  */
 import { homedir } from 'node:os'
 import { join } from 'node:path'
@@ -19,22 +19,27 @@ export interface EnvLike {
 }
 
 export interface AirflowHomeOptions {
-  /** Absolute; `$AIRFLOW_HOME`. */
+  /** The absolute path of `$AIRFLOW_HOME`. */
   readonly home: string
   readonly env: EnvLike
-  /** Runs a `_CMD` setting without a shell, as Airflow does, and gives its standard output. `where` names the setting. */
+  /**
+   * Runs a `_CMD` setting without a shell, as Airflow does, and returns its standard output. `where` is the name of the
+   * setting.
+   */
   readonly runCommand: (command: string, where: string) => Promise<Sensitive<string>>
-  /** Undefined when it cannot be read. */
+  /** Reads a file, or returns undefined if it cannot be read. */
   readonly readFile: (path: string) => string | undefined
 }
 
 export interface AirflowSettingsFound {
   readonly target: DatabaseTarget
-  /** The variable, or the place in airflow.cfg, that the URL comes from. Undefined for Airflow's default. */
+  /**
+   * The environment variable or airflow.cfg option that the URL came from. Undefined if the URL is Airflow's default.
+   */
   readonly urlFrom: string | undefined
   /**
-   * The value of `[core] fernet_key`: one or more keys, separated by commas. `''`: none, rows are in clear. Undefined:
-   * not found.
+   * The value of `[core] fernet_key`: one or more keys, separated by commas. An empty string means that rows are not
+   * encrypted. Undefined means that the setting was not found.
    */
   readonly fernetKeys: Sensitive<string> | undefined
   readonly facts: readonly string[]
@@ -55,7 +60,7 @@ export async function airflowHomeSettings(options: AirflowHomeOptions): Promise<
       'import-airflow-secret-setting',
       `${url.where} reads the database URL from Airflow's secrets backend`,
       {
-        hint: 'name the database with --dsn, and the Fernet keys with --fernet-key-file',
+        hint: 'specify the database with --dsn and the Fernet keys with --fernet-key-file',
       },
     )
   }
@@ -66,8 +71,8 @@ export async function airflowHomeSettings(options: AirflowHomeOptions): Promise<
     urlFrom: url.kind === 'value' ? url.where : undefined,
     fernetKeys: keys.kind === 'value' ? keys.value : undefined,
     facts: [
-      ...(text === undefined ? [`no ${configPath}`] : []),
-      `database from ${url.kind === 'value' ? url.where : "Airflow's default"}`,
+      ...(text === undefined ? [`${configPath} not found`] : []),
+      `database URL from ${url.kind === 'value' ? url.where : "Airflow's default"}`,
       keysFact(keys),
     ],
   }
@@ -96,11 +101,11 @@ type Setting =
 function keysFact(keys: Setting): string {
   switch (keys.kind) {
     case 'value':
-      return keys.value.reveal() === '' ? `no Fernet key, says ${keys.where}` : `Fernet keys from ${keys.where}`
+      return keys.value.reveal() === '' ? `no Fernet key (${keys.where} is empty)` : `Fernet keys from ${keys.where}`
     case 'secret':
-      return `${keys.where} reads the Fernet key from Airflow's secrets backend, where Plenum does not look: give it with --fernet-key-file`
+      return `${keys.where} reads the Fernet key from Airflow's secrets backend, which Plenum does not read: pass --fernet-key-file`
     case 'none':
-      return 'no Fernet key found: give it with --fernet-key-file'
+      return 'no Fernet key found: pass --fernet-key-file'
   }
 }
 
@@ -117,7 +122,7 @@ class Lookup {
     this.#configPath = configPath
   }
 
-  /** Looks for the new name before the old ones at each step, as Airflow does. */
+  /** Finds a setting. Like Airflow, it tries the current name before the deprecated names in each source. */
   async find(names: readonly Name[]): Promise<Setting> {
     const steps = [
       (name: Name): Promise<Setting> => this.#inEnvironment(name),
@@ -145,7 +150,7 @@ class Lookup {
 
   #inFile({ section, option }: Name): Setting {
     const value = this.#cfg.get(section, option)
-    // The placeholder of a template: this Airflow has never been started.
+    // `{FERNET_KEY}` is the placeholder in Airflow's config template, so this Airflow has never been started.
     if (value === undefined || value === '{FERNET_KEY}') return NONE
     return this.#expanded(value, this.#place(section, option))
   }
@@ -166,7 +171,7 @@ class Lookup {
 
   async #run(command: string, where: string): Promise<Setting> {
     const output = await this.#runCommand(command, where)
-    // Airflow keeps the line break at the end; no database and no key has one.
+    // Trim the trailing newline. Airflow keeps it, but it is never part of a database URL or a key.
     return { kind: 'value', value: output.map((text) => text.replace(/\s+$/, '')), where }
   }
 
@@ -177,7 +182,10 @@ class Lookup {
 
 const NONE: Setting = { kind: 'none' }
 
-/** `$X`, `${X}` and a leading `~`, until nothing changes: Airflow does it to every value. Unknown names stay. */
+/**
+ * Expands `$X`, `${X}` and a leading `~` repeatedly until nothing changes, as Airflow does for every value. Unset
+ * variables are left as written.
+ */
 function expand(text: string, env: EnvLike): string {
   let before = text
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
@@ -193,5 +201,7 @@ function expand(text: string, env: EnvLike): string {
   return before
 }
 
-/** Airflow would never end on a variable that names itself. */
+/**
+ * Limits the expansion, because a variable that refers to itself would otherwise loop forever, as it does in Airflow.
+ */
 const MAX_ROUNDS = 20

@@ -1,10 +1,10 @@
 /**
- * Reads and changes Airflow's own database: finds it, looks at its tables, and gives their rows as they are stored,
- * encrypted ones too. PostgreSQL, MySQL and SQLite behave alike. `sources/read/airflow-db` decrypts the rows and
- * interprets them.
+ * Reads and changes Airflow's metadata database: locates it, inspects its tables, and returns the rows as stored,
+ * without decrypting them. PostgreSQL, MySQL and SQLite behave the same. `sources/read/airflow-db` decrypts and
+ * interprets the rows.
  *
- * Invariant: a database that is opened for reading is not changed. Each change names the row as it was read, and is
- * refused when the row has changed since.
+ * Invariant: a database that is opened for reading is never changed. Each change includes the row as it was read, and
+ * is rejected if the row has changed since.
  */
 export { EMPTIED_DESCRIPTION, emptiedColumns, isEmptied } from './emptied-row.ts'
 export type { AirflowDatabase, Columns, DatabaseIdentity, DatabaseOptions, RawRow, RowChange } from './database.ts'

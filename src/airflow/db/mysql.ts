@@ -1,7 +1,8 @@
 /**
- * MySQL and MariaDB through `mysql2`. Airflow's tables are InnoDB, so that a transaction sees the state of one moment.
+ * The MySQL and MariaDB engine, built on `mysql2`. Airflow's tables use InnoDB, so a transaction sees a consistent
+ * snapshot.
  *
- * Values never become part of a statement's text: a statement with values is prepared on the server.
+ * Values are never interpolated into SQL: every statement with values is prepared on the server.
  */
 import type { SslOptions } from 'mysql2'
 import type { Connection, RowDataPacket } from 'mysql2/promise'
@@ -71,7 +72,8 @@ export class MysqlEngine implements ServerEngine {
       await session.query('COMMIT')
       return result
     } catch (error) {
-      // The connection is not kept: nobody knows what state it is in, and the server rolls back when it is gone.
+      // Discard the connection, because its state is unknown. The server rolls back the transaction when the connection
+      // closes.
       if (this.#connection === connection) this.#connection = undefined
       connection.destroy()
       throw failureOf(error, this.#attempt)
@@ -81,7 +83,8 @@ export class MysqlEngine implements ServerEngine {
   #session(connection: Connection): Session {
     return {
       query: async (sql: string, values: readonly SqlValue[] = []): Promise<readonly SqlRow[]> => {
-        // Statements that begin and end a transaction cannot be prepared on older servers.
+        // Do not prepare statements without values, because older servers cannot prepare transaction control
+        // statements.
         const work =
           values.length === 0
             ? connection.query<RowDataPacket[]>(sql)
@@ -124,7 +127,7 @@ export class MysqlEngine implements ServerEngine {
       dateStrings: true,
     })
     connection.on('error', () => {
-      // The next statement fails too, and says it.
+      // There is no need to report the error here, because the next statement fails and reports it.
       if (this.#connection === connection) this.#connection = undefined
     })
     return connection
@@ -149,13 +152,16 @@ function isAddress(host: string): boolean {
   return host.includes(':') || /^[\d.]+$/.test(host)
 }
 
-/** The driver would look for "localhost" in the certificate. */
+/**
+ * Creates the error for `verify-full` with an IP address, for which the driver would check the certificate against
+ * "localhost".
+ */
 function needsName({ label }: Attempt): AirflowDatabaseError {
   return new AirflowDatabaseError(
     'import-database-tls',
-    `${label}: an address cannot be checked against a certificate here`,
+    `${label}: cannot verify the server certificate when connecting by IP address`,
     {
-      hint: 'write the name of the host that is in its certificate',
+      hint: "use the host name from the server's certificate in the URL",
     },
   )
 }
@@ -163,8 +169,8 @@ function needsName({ label }: Attempt): AirflowDatabaseError {
 const NAMES = `SHOW GLOBAL VARIABLES WHERE Variable_name IN ('server_uuid', 'server_uid', 'hostname', 'port', 'datadir')`
 
 /**
- * MySQL has a unique id, and so has MariaDB from 10.10 on. Older servers are identified by host name, port and data
- * folder.
+ * Returns an identifier for the server. MySQL and MariaDB 10.10 or later have a unique id. Older servers are identified
+ * by host name, port and data folder.
  */
 async function mysqlIdentity(session: Session): Promise<string> {
   const rows = await session.query(NAMES)
@@ -179,8 +185,8 @@ WHERE table_schema = ? AND table_name IN ('connection', 'variable', 'team', 'ale
 ORDER BY table_name, ordinal_position`
 
 /**
- * `information_schema` shows only what this user may use. So a table that is not in it is queried, to distinguish a
- * missing right from a missing table.
+ * Reads the columns of Airflow's tables. `information_schema` lists only the tables that this user can access, so an
+ * unlisted table is queried directly to distinguish a missing permission from a missing table.
  */
 async function mysqlCatalogue(session: Session, attempt: Attempt): Promise<Catalogue> {
   const schema = attempt.schema ?? ''

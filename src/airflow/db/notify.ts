@@ -1,15 +1,18 @@
 /**
- * The trigger with which PostgreSQL notifies `plenum sync` when connections or variables change, so that sync need not
- * wait for its next look.
+ * The PostgreSQL trigger that notifies `plenum sync` when connections or variables change, so that sync does not have
+ * to wait for its next poll.
  *
- * The message holds the name of the table and nothing of its rows. There is one message for each statement; row
- * triggers would send one for each row.
+ * A notification contains only the table name, never row data. The trigger fires once per statement rather than once
+ * per row.
  */
 
 export const NOTIFY_CHANNEL = 'plenum_sync'
 
-/** Run once by the owner of the tables; `SET search_path` first where they are not in the default schema. */
-export const NOTIFY_SQL: string = `-- tells plenum sync when connections or variables change; safe to run again
+/**
+ * The SQL that installs the trigger. The owner of the tables runs it once, after `SET search_path` if the tables are
+ * not in the default schema.
+ */
+export const NOTIFY_SQL: string = `-- notifies plenum sync when connections or variables change; safe to run again
 BEGIN;
 CREATE OR REPLACE FUNCTION plenum_sync_notify() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN

@@ -1,9 +1,9 @@
 /**
- * Opens Airflow's database on the engine that its URL names. Here is what is the same for all three engines;
- * `engine.ts` says what each does in its own way.
+ * Opens Airflow's database with the engine that its URL specifies. This file contains the logic that all three engines
+ * share, and `engine.ts` defines the engine-specific interface.
  *
- * Which columns the tables have is found out once, and again after any failure, because Airflow may be migrated between
- * two passes of a long sync.
+ * The table columns are detected once, and again after any failure, because Airflow may be migrated between two passes
+ * of a long-running sync.
  */
 import { AirflowDatabaseError } from './errors.ts'
 import { rawRow } from './cells.ts'
@@ -24,11 +24,14 @@ import { SqliteEngine } from './sqlite.ts'
 import { type Shape, shapeOf } from './tables.ts'
 
 const TIMEOUT_MS = 15_000
-/** Ids are positive in Airflow, but nothing forbids others. The least that PostgreSQL takes for an integer. */
+/**
+ * The starting point for paging: the smallest PostgreSQL integer. Airflow's ids are positive, but nothing enforces
+ * that.
+ */
 const BELOW_ALL_IDS = -(2 ** 31)
 
 /**
- * Connects and looks at the tables, so that a wrong URL or a missing right is an error here.
+ * Connects and inspects the tables, so that a wrong URL or a missing permission fails immediately.
  * @throws {AirflowDatabaseError} 'import-database-…'
  */
 export async function openAirflowDatabase(options: DatabaseOptions): Promise<AirflowDatabase> {
@@ -61,7 +64,7 @@ class OpenDatabase implements AirflowDatabase {
   readonly #engine: Engine
   readonly #access: DatabaseOptions['access']
   #shape: Shape | undefined
-  /** One transaction at a time: there is one connection. */
+  /** Serializes transactions, because there is only one connection. */
   #turn: Promise<unknown> = Promise.resolve()
 
   constructor({ target, access }: DatabaseOptions, engine: Engine) {
@@ -96,7 +99,7 @@ class OpenDatabase implements AirflowDatabase {
             signal?.throwIfAborted()
             if (rows.length > 0) onRows(rows)
           } catch (reason) {
-            // The caller threw or aborted. That is no failure of the database, so the transaction ends normally.
+            // The caller threw or aborted. This is not a database failure, so let the transaction end normally.
             return { reason }
           }
         }
@@ -110,7 +113,7 @@ class OpenDatabase implements AirflowDatabase {
     if (this.#access !== 'write') {
       throw new AirflowDatabaseError(
         'import-database-read-only',
-        `${this.target.label}: it was opened for reading alone`,
+        `${this.target.label}: the database was opened read-only`,
       )
     }
     if (changes.length === 0) return

@@ -1,6 +1,6 @@
 /**
- * Finds Airflow's tables and columns in the system catalogue of PostgreSQL. Every user may read the catalogue, so that
- * a missing right can be distinguished from a missing table.
+ * Finds Airflow's tables and columns in PostgreSQL's system catalogue. Every user can read the catalogue, so a missing
+ * permission can be distinguished from a missing table.
  */
 import { AirflowDatabaseError } from './errors.ts'
 import type { Session, SqlRow } from './engine.ts'
@@ -24,12 +24,12 @@ export async function postgresCatalogue(session: Session, attempt: Attempt): Pro
   const own = all.filter((column) => column.schema === schema)
   const readable = (table: string): string[] =>
     own.filter((column) => column.table === table && column.readable).map(({ column }) => column)
-  const isShut = (['connection', 'variable'] as const).some((table) =>
+  const isDenied = (['connection', 'variable'] as const).some((table) =>
     own.some(
       (column) => column.table === table && !column.readable && ['id', ...KNOWN_COLUMNS[table]].includes(column.column),
     ),
   )
-  if (isShut) throw failed('permission', { ...attempt, schema })
+  if (isDenied) throw failed('permission', { ...attempt, schema })
   const hasTeams = readable('team').includes('id') && readable('team').includes('name')
   return {
     schema,
@@ -41,9 +41,8 @@ export async function postgresCatalogue(session: Session, attempt: Attempt): Pro
 }
 
 /**
- * Identifies the database by the number that `initdb` gave its cluster, and its own number in the cluster. Both stay
- * the same under another name, port or host. Some hosted servers do not show the first; then the label of the target is
- * used.
+ * Identifies the database by its cluster's system identifier and its OID, which do not depend on the name, host or
+ * port. Some hosted servers hide the system identifier, in which case `label` is used instead.
  */
 export async function postgresIdentity(session: Session, label: string): Promise<string> {
   const [may] = await session.query(`SELECT has_function_privilege('pg_control_system()', 'execute')::text AS may`)
@@ -72,7 +71,10 @@ function found(row: SqlRow): FoundColumn {
   }
 }
 
-/** The schema in which the search path finds the tables. A schema that this user may not use is not on the path. */
+/**
+ * Returns the schema in which the search path finds the tables. Falls back to `public`, because the search path omits
+ * schemas that this user cannot use.
+ */
 function defaultSchema(all: readonly FoundColumn[], attempt: Attempt): string {
   const places = all.filter(({ table }) => table === 'connection')
   const visible = places.find((place) => place.visible)
@@ -85,7 +87,7 @@ function defaultSchema(all: readonly FoundColumn[], attempt: Attempt): string {
     'import-database-tables',
     `${attempt.label}: Airflow's tables are not in the default schema`,
     {
-      hint: `give the schema with --schema; tables of these names are in ${names}`,
+      hint: `pass --schema; tables with these names exist in ${names}`,
     },
   )
 }

@@ -1,9 +1,9 @@
 /**
- * PostgreSQL through `pg`.
+ * The PostgreSQL engine, built on `pg`.
  *
- * Each read begins a read-only transaction, which protects the database from changes. Startup parameters and settings
- * of the session are not used for this: a pooler such as PgBouncer, which Airflow's chart puts in front, refuses them
- * or shares them between clients.
+ * Each read runs in a read-only transaction, which protects the database from changes. Startup parameters and session
+ * settings are not used for this, because a pooler such as PgBouncer (which Airflow's chart can deploy) rejects them or
+ * shares them between clients.
  */
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls'
 import type { Client } from 'pg'
@@ -89,7 +89,8 @@ export class PostgresEngine implements ServerEngine {
       return result
     } catch (error) {
       const failure = failureOf(error, this.#attempt)
-      // The connection is not kept: nobody knows what state it is in, and the server rolls back when it is gone.
+      // Discard the connection, because its state is unknown. The server rolls back the transaction when the connection
+      // closes.
       if (this.#client === client) this.#client = undefined
       await client.end()
       throw failure
@@ -122,7 +123,7 @@ export class PostgresEngine implements ServerEngine {
     await this.#session(client).query(`LISTEN ${NOTIFY_CHANNEL}`)
   }
 
-  /** Connects to the first endpoint that lets us in. If none does, throws the error of the last one. */
+  /** Connects to the first endpoint that accepts the login. If all fail, throws the last error. */
   async #connect(onLost: (client: Client) => void): Promise<Client> {
     let last: unknown
     for (const endpoint of this.#dsn.endpoints) {
@@ -159,11 +160,12 @@ export class PostgresEngine implements ServerEngine {
       ...(options === undefined ? {} : { options }),
       application_name: 'plenum',
       keepAlive: true,
-      // The driver's time limit, which cuts the socket. Ours is a little shorter, because its error has a code.
+      // The driver's timeout closes the socket. It is slightly longer than Plenum's own timeout, whose error has a code
+      // and should fire first.
       connectionTimeoutMillis: this.#timeoutMs + 100,
       ssl: this.#tlsOptions(mode, endpoint.path),
     })
-    // Without a listener a lost connection would end the process.
+    // Without an error listener, a lost connection would crash the process.
     client.on('error', () => onLost(client))
     client.on('end', () => onLost(client))
     for (const request of PASSWORD_REQUESTS) client.connection.on(request, () => (this.#usedPassword = true))
@@ -175,8 +177,8 @@ export class PostgresEngine implements ServerEngine {
       await inTime(client.connect(), this.#timeoutMs, this.#attempt, () => undefined)
       return client
     } catch (error) {
-      // This is not awaited: a server that never answered does not answer this either, and the driver cuts the
-      // connection.
+      // Do not await this: a server that never responded will not respond now either, and the driver closes the socket
+      // itself.
       void client.end()
       throw this.#connectFailure(error, endpoint)
     }
@@ -184,13 +186,13 @@ export class PostgresEngine implements ServerEngine {
 
   #connectFailure(error: unknown, endpoint: Endpoint): Error {
     if (error instanceof Error && codeOf(error) === undefined) {
-      // `pg` has no code for these two errors. test/features/import/airflow-db.test.ts checks that their texts are still
-      // the same.
+      // `pg` has no codes for these two errors, so match their messages. test/features/import/airflow-db.test.ts checks
+      // that the messages have not changed.
       if (error.message === 'The server does not support SSL connections') return new NoTlsError()
       if (error.message.startsWith('SASL:')) return failed('login', this.#attempt)
     }
     const message = error instanceof Error ? error.message : ''
-    // PgBouncer has one code for all of its errors.
+    // PgBouncer uses one code for all its errors, so check the message too.
     if (codeOf(error) === '08P01' && /auth(?:entication)? failed|no such user|wrong password type/i.test(message))
       return failed('login', this.#attempt)
     if (codeOf(error) === '28000' && message.includes('pg_hba.conf')) return failed('origin', this.#attempt)
@@ -203,14 +205,14 @@ export class PostgresEngine implements ServerEngine {
     if (mode === 'disable') return false
     return {
       rejectUnauthorized: mode === 'verify-ca' || mode === 'verify-full',
-      // Checks the host of the URL. Node itself would check "localhost" when the host is an address.
+      // Verify the host from the URL explicitly, because Node would verify "localhost" if the host is an IP address.
       checkServerIdentity: (_, cert) => (mode === 'verify-full' ? checkServerIdentity(host, cert) : undefined),
       ...readTlsFiles(this.#dsn.tls),
     }
   }
 }
 
-/** The server answered that it has no TLS. */
+/** Thrown if the server responds that it does not support TLS. */
 class NoTlsError extends Error {
   override readonly name = 'NoTlsError'
 }

@@ -1,8 +1,8 @@
 /**
- * The few SQL statements for Airflow's tables, and where the engines differ in them.
+ * Builds the SQL statements for Airflow's tables, and defines how the engines' dialects differ.
  *
- * Rows are read in pages by id, so that memory stays bounded with every driver. Inside one transaction all pages are of
- * the same moment.
+ * Rows are read in pages by id, so that memory use is bounded with every driver. Within one transaction, all pages come
+ * from the same snapshot.
  */
 import { TEAM_ALIAS } from './cells.ts'
 import type { TableName } from './database.ts'
@@ -10,9 +10,9 @@ import { NUMBERS, type Shape } from './tables.ts'
 
 export interface Dialect {
   quote(name: string): string
-  /** The n-th value, from 1. */
+  /** Returns the placeholder for the parameter at the 1-based `index`. */
   placeholder(index: number): string
-  /** An expression for a column that should be text. With it, whatever the column holds arrives whole. */
+  /** Returns an expression that selects a text column without losing or altering any of its bytes. */
   text(column: string): string
   readonly locksRows: boolean
 }
@@ -29,7 +29,10 @@ export const POSTGRES: Dialect = {
   locksRows: true,
 }
 
-/** A database without an encoding hands out any bytes, and the server would refuse them as text. */
+/**
+ * The dialect for a SQL_ASCII database. Text is read as bytes, because it may contain arbitrary bytes that the server
+ * would refuse to send as text.
+ */
 export const POSTGRES_BYTES: Dialect = {
   ...POSTGRES,
   text: (column) => `convert_to(${column}::text, 'SQL_ASCII')`,
@@ -37,7 +40,10 @@ export const POSTGRES_BYTES: Dialect = {
 
 export const MYSQL: Dialect = { quote: backtick, placeholder: () => '?', text: (column) => column, locksRows: true }
 
-/** Text is read as bytes, because otherwise this driver ends it at the first NUL, and replaces what is not UTF-8. */
+/**
+ * The SQLite dialect. Text is read as bytes, because the driver would otherwise truncate it at the first NUL and
+ * replace invalid UTF-8.
+ */
 export const SQLITE: Dialect = {
   quote: double,
   placeholder: () => '?',
@@ -45,7 +51,7 @@ export const SQLITE: Dialect = {
   locksRows: false,
 }
 
-/** Values: the id after which the page begins. */
+/** Builds the SELECT for one page of rows. Its parameter is the id after which the page starts. */
 export function selectPage(table: TableName, shape: Shape, dialect: Dialect): string {
   const team = shape.joinsTeams
     ? ` LEFT JOIN ${tableName('team', shape, dialect)} t ON t.${dialect.quote('id')} = r.${dialect.quote('team_id')}`
@@ -54,25 +60,25 @@ export function selectPage(table: TableName, shape: Shape, dialect: Dialect): st
   return `SELECT ${columnList(table, shape, dialect)} FROM ${tableName(table, shape, dialect)} r${team} WHERE ${id} > ${dialect.placeholder(1)} ORDER BY ${id} LIMIT ${PAGE}`
 }
 
-/** Values: the id. The row stays as it is until the transaction ends. */
+/** Builds a SELECT that locks one row until the transaction ends. Its parameter is the row id. */
 export function selectForUpdate(table: TableName, shape: Shape, dialect: Dialect): string {
   const plain = { ...shape, joinsTeams: false }
   return `SELECT ${columnList(table, plain, dialect)} FROM ${tableName(table, shape, dialect)} r WHERE r.${dialect.quote('id')} = ${dialect.placeholder(1)}${dialect.locksRows ? ' FOR UPDATE' : ''}`
 }
 
-/** Values: those of `columns`, then the id. */
+/** Builds an UPDATE. Its parameters are the values of `columns`, then the row id. */
 export function updateRow(table: TableName, columns: readonly string[], shape: Shape, dialect: Dialect): string {
   const set = columns.map((name, index) => `${dialect.quote(name)} = ${dialect.placeholder(index + 1)}`)
   return `UPDATE ${tableName(table, shape, dialect)} SET ${set.join(', ')} WHERE ${dialect.quote('id')} = ${dialect.placeholder(columns.length + 1)}`
 }
 
-/** Values: the id, then those of `columns`. */
+/** Builds an INSERT. Its parameters are the row id, then the values of `columns`. */
 export function insertRow(table: TableName, columns: readonly string[], shape: Shape, dialect: Dialect): string {
   const names = ['id', ...columns]
   return `INSERT INTO ${tableName(table, shape, dialect)} (${names.map((name) => dialect.quote(name)).join(', ')}) VALUES (${names.map((_, index) => dialect.placeholder(index + 1)).join(', ')})`
 }
 
-/** Values: the id. */
+/** Builds a DELETE. Its parameter is the row id. */
 export function deleteRow(table: TableName, shape: Shape, dialect: Dialect): string {
   return `DELETE FROM ${tableName(table, shape, dialect)} WHERE ${dialect.quote('id')} = ${dialect.placeholder(1)}`
 }

@@ -1,37 +1,38 @@
 /**
- * Copies a SQLite database while others write to it, so that the copy shows one committed state.
+ * Makes a consistent copy of a SQLite database while other processes write to it.
  *
- * Invariant: the source is only read, no byte beside it is written, and no lock is taken: Airflow never waits for us.
+ * Invariant: the source is only read, no file is written next to it, and no lock is taken, so Airflow is never blocked.
  *
- * Why the copy is one state, without a lock:
+ * The copy is consistent without a lock for these reasons:
  *
- *   WAL       The database is copied before its log is read. What a checkpoint writes into the database meanwhile is
- *             also in the log, unless the log was begun again. Its header shows that, and then the copy is made again.
- *   journal   The copy counts only if nothing was written meanwhile, which sizes and times of the files show. A
- *             transaction under way is rolled back in the copy. Times are only as fine as the kernel's clock, so a file
- *             that was written a moment ago is not copied yet.
+ * - WAL mode: the database is copied before its log is read. Any page that a checkpoint writes to the database in the
+ *   meantime is also in the log, unless the log was restarted. The log's header reveals a restart, and the copy is then
+ *   retried.
+ * - Journal mode: the copy is accepted only if file sizes and modification times show that nothing was written in the
+ *   meantime. An unfinished transaction is rolled back in the copy. Timestamps are only as precise as the kernel's
+ *   clock, so copying waits if a file was modified very recently.
  */
 import { existsSync, promises, readSync, realpathSync, statSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AirflowDatabaseError } from './errors.ts'
 import { applyJournal, applyWal, clearWalMark, withFile } from './sqlite-wal.ts'
 
-/** Equal when nothing was written between two looks. */
+/** A fingerprint of the database files. Two fingerprints are equal if nothing was written between them. */
 export type SourceState = string & { readonly __sourceState: never }
 
 interface Look {
   readonly isWal: boolean
-  /** The log's header; empty when there is no log. */
+  /** The WAL header in hex, or an empty string if there is no WAL. */
   readonly walHeader: string
   readonly state: SourceState
-  /** When database or journal was last written. Unix ms. */
+  /** When the database or its log was last modified, in Unix milliseconds. */
   readonly writtenAt: number
 }
 
 const SETTLE_MS = 25
 
 /**
- * Tries again for `patienceMs` while others write to the database.
+ * Copies the database at `path` to `copy`. Retries for up to `patienceMs` while other processes write to it.
  * @throws {AirflowDatabaseError} 'import-database-file', 'import-database-permission', 'import-database-busy'
  */
 export async function copyDatabase(
@@ -47,9 +48,13 @@ export async function copyDatabase(
     const isSettled = before.isWal || Date.now() - before.writtenAt > SETTLE_MS
     if (isSettled && (await isCopied(source, copy, before, label))) return before.state
     if (Date.now() > giveUpAt) {
-      throw new AirflowDatabaseError('import-database-busy', `${label}: it is written to all the time`, {
-        hint: 'try again in a moment, or stop the scheduler for it',
-      })
+      throw new AirflowDatabaseError(
+        'import-database-busy',
+        `${label}: cannot make a consistent copy, because the database is being written to continuously`,
+        {
+          hint: 'try again in a moment, or stop the scheduler first',
+        },
+      )
     }
     await sleep(SETTLE_MS)
   }
@@ -62,14 +67,14 @@ export function sourceState(path: string, label: string): SourceState {
 
 async function isCopied(source: string, copy: string, before: Look, label: string): Promise<boolean> {
   await promises.copyFile(source, copy)
-  // The source may be write-protected, and the copy is not to be.
+  // Make the copy writable, because the source may be read-only.
   await promises.chmod(copy, 0o600)
   const log = `${source}${before.isWal ? '-wal' : '-journal'}`
   try {
     if (existsSync(log)) (before.isWal ? applyWal : applyJournal)(log, copy)
     else if (before.isWal) clearWalMark(copy)
   } catch (error) {
-    // The log was deleted meanwhile, because its transaction has ended.
+    // The log was deleted in the meantime because its transaction ended, so retry.
     if (isSystemError(error, 'ENOENT')) return false
     throw error
   }
@@ -116,20 +121,20 @@ function realPath(path: string, label: string): string {
 }
 
 function notDatabase(label: string): AirflowDatabaseError {
-  return new AirflowDatabaseError('import-database-file', `${label}: this is no SQLite database`, {
-    hint: 'is the path right?',
+  return new AirflowDatabaseError('import-database-file', `${label}: not a SQLite database`, {
+    hint: 'check the path',
   })
 }
 
 function unreadable(cause: unknown, label: string): AirflowDatabaseError {
   if (isSystemError(cause, 'EACCES') || isSystemError(cause, 'EPERM')) {
-    return new AirflowDatabaseError('import-database-permission', `${label}: you may not read it`, {
-      hint: 'run this as the user of Airflow, or give this user the right to read the file',
+    return new AirflowDatabaseError('import-database-permission', `${label}: permission denied`, {
+      hint: "run the command as Airflow's user, or give the current user read access to the file",
       cause,
     })
   }
-  return new AirflowDatabaseError('import-database-file', `${label}: it cannot be read`, {
-    hint: 'is there such a file? Airflow makes it with `airflow db migrate`',
+  return new AirflowDatabaseError('import-database-file', `${label}: cannot read the file`, {
+    hint: 'check that the file exists; `airflow db migrate` creates it',
     cause,
   })
 }

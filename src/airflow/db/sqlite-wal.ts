@@ -1,14 +1,14 @@
 /**
- * Applies SQLite's logs (a WAL or a rollback journal) to a copy of the database, because the SQLite in
- * node-sqlite3-wasm can apply neither: it has no shared memory for a WAL, and its own locks hide a journal from it.
+ * Applies a SQLite WAL or rollback journal to a copy of the database. node-sqlite3-wasm cannot do this itself: it has
+ * no shared memory for a WAL, and its own locking scheme makes it ignore a journal.
  *
- *   WAL      header 32: magic | version | page size | checkpoint | salt, 8 | checksum, 8        each number 4 bytes, BE
- *            frame 24 + page: page number | pages in the database after a commit, else 0 | salt, 8 | checksum, 8 | page
- *   journal  header, one sector: magic, 8 | records | nonce | pages before | sector size | page size
- *            record: page number | page as it was | checksum
+ *   WAL      header 32: magic | version | page size | checkpoint | salt, 8 | checksum, 8     each number 4 bytes, BE
+ *            frame 24 + page: page number | database size in pages if a commit, else 0 | salt, 8 | checksum, 8 | page
+ *   journal  header, one sector: magic, 8 | records | nonce | original page count | sector size | page size
+ *            record: page number | original page | checksum
  *
- * Invariant: what is applied is what SQLite itself would apply: frames up to the last commit whose salt and chained
- * checksums are right, and journal records whose count was synced. An incomplete end is ignored.
+ * Invariant: this applies exactly what SQLite would apply: WAL frames up to the last commit with a valid salt and
+ * chained checksum, and journal records whose count was synced. An incomplete tail is ignored.
  */
 import { closeSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs'
 
@@ -17,13 +17,16 @@ const FRAME_HEADER = 24
 const LITTLE_ENDIAN_SUMS = 0x377f0682
 const BIG_ENDIAN_SUMS = 0x377f0683
 
-/** Writes the committed pages of `wal` into `copy`, and makes the copy a database without a WAL. */
+/** Writes the committed pages of `wal` into `copy`, and switches the copy out of WAL mode. */
 export function applyWal(wal: string, copy: string): void {
   withFile(copy, 'r+', (target) => withFile(wal, 'r', (source) => applyFrames(source, target)))
   clearWalMark(copy)
 }
 
-/** Sets the file format versions, for writing and reading: 1 is "rollback journal", 2 would be "WAL". */
+/**
+ * Switches the copy out of WAL mode by setting its read and write format versions to 1 (rollback journal) instead of 2
+ * (WAL).
+ */
 export function clearWalMark(copy: string): void {
   withFile(copy, 'r+', (target) => writeSync(target, Buffer.of(1, 1), 0, 2, 18))
 }
@@ -46,9 +49,9 @@ function applyFrames(source: number, target: number): void {
 }
 
 interface Committed {
-  /** Page number -> where its newest committed form begins. */
+  /** Maps each page number to the WAL offset of the page's latest committed content. */
   readonly pages: ReadonlyMap<number, number>
-  /** 0 when nothing is committed. */
+  /** The database size in pages after the last commit, or 0 if nothing is committed. */
   readonly databasePages: number
 }
 
@@ -77,7 +80,10 @@ function committedPages(
   return { pages, databasePages }
 }
 
-/** The checksum of a WAL: two sums over pairs of 32-bit numbers. Each frame continues the sums of the one before. */
+/**
+ * The WAL checksum: two running sums over pairs of 32-bit numbers. Each frame continues from the sums of the previous
+ * frame.
+ */
 class ChainedSums {
   readonly #bigEndian: boolean
   #a = 0
@@ -103,10 +109,10 @@ class ChainedSums {
 
 const JOURNAL_MAGIC = Buffer.from('d9d505f920a163d7', 'hex')
 const JOURNAL_HEADER = 28
-/** Written where the journal was not synced: as many records as the file holds. */
+/** The record count of a journal that was not synced. It means "read records to the end of the file". */
 const ALL_RECORDS = 0xffffffff
 
-/** Undoes a transaction that was under way, or that nobody ended. */
+/** Rolls back a transaction in the copy that is still running or was never finished. */
 export function applyJournal(journal: string, copy: string): void {
   withFile(journal, 'r', (source) =>
     withFile(copy, 'r+', (target) => {
@@ -133,7 +139,7 @@ interface Segment {
   readonly nonce: number
 }
 
-/** Puts the pages of one segment of the journal back. Returns where the segment ends. */
+/** Restores the pages of one journal segment. Returns the offset at which the segment ends. */
 function rollBack(source: number, target: number, { at, records, pageSize, nonce }: Segment): number {
   let offset = at
   for (let index = 0; index < records; index += 1, offset += pageSize + 8) {

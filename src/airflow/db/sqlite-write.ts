@@ -1,9 +1,9 @@
 /**
- * Changes rows of a SQLite file that Airflow may have open at this moment. Python's SQLite makes the changes, because
- * it takes the same locks as Airflow and can write to a WAL. Where Airflow uses SQLite, there is a Python.
+ * Changes rows in a SQLite file that Airflow may have open. The changes are made by Python's sqlite3 module, because it
+ * takes the same locks as Airflow and can write to a WAL. Python is available wherever Airflow uses SQLite.
  *
- * Values go through standard input, never through arguments. The answer is one word, and the number of the change that
- * it is about.
+ * Values are passed on standard input, never as arguments. The script responds with a status word and the index of the
+ * change that the status refers to.
  */
 import { AirflowDatabaseError } from './errors.ts'
 import { rowChanged, statementFor } from './change-rows.ts'
@@ -16,12 +16,12 @@ import { run } from '../../base/system/run.ts'
 export interface SqliteFile {
   readonly path: string
   readonly attempt: Attempt
-  /** How long to wait for others who write to it. */
+  /** How long to wait for other processes that are writing to the file. */
   readonly timeoutMs: number
   readonly env?: NodeJS.ProcessEnv | undefined
 }
 
-/** One transaction: rows are compared as bytes, then changed. */
+/** The Python script. In one transaction, it compares each row byte for byte and then changes it. */
 const PROGRAM = `
 import json, sqlite3, sys, urllib.parse
 job = json.load(sys.stdin)
@@ -87,20 +87,20 @@ export async function writeSqlite(changes: readonly RowChange[], shape: Shape, o
     'import-database-failed',
     `${attempt.label}: SQLite could not make the changes; nothing was changed`,
     {
-      hint: 'is the disk full, or the file damaged?',
+      hint: 'check whether the disk is full or the file is corrupt',
     },
   )
 }
 
-/** Time for the start of Python and for the changes themselves. */
+/** The extra time allowed for starting Python and applying the changes. */
 const SLACK_MS = 60_000
 
 function noPython({ label }: Attempt): AirflowDatabaseError {
   return new AirflowDatabaseError(
     'import-database-python',
-    `${label}: nothing was changed, as there is no python3 with SQLite to change it with`,
+    `${label}: python3 with SQLite support is required but was not found; nothing was changed`,
     {
-      hint: 'Airflow may have the file open, and python3 knows its locks; run this where Airflow runs, or install python3',
+      hint: "install python3 or run the command where Airflow runs; Plenum needs it to respect Airflow's locks on the file",
     },
   )
 }

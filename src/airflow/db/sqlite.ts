@@ -1,12 +1,11 @@
 /**
- * Reads Airflow's SQLite file with node-sqlite3-wasm, from a private copy (`sqlite-copy.ts`). The library never opens
- * the file itself, because it locks a database with a folder beside it, which no other SQLite respects. When the file
- * has changed, the next read makes a new copy.
+ * Reads a private copy of Airflow's SQLite file (see `sqlite-copy.ts`) with node-sqlite3-wasm. The library never opens
+ * the original, because it locks a database by creating a folder next to it, which other SQLite builds ignore. If the
+ * original has changed, the next read makes a new copy.
  *
- * The copy must not stay on the disk. On Linux it never has a name there, because `/proc` leads to a file without one:
- * nothing of it is left when the process is killed. On other systems it has a name until it is open, so that a process
- * that is killed before that leaves the copy behind. The folder of the copy may be left on any system. Only its owner
- * may enter it.
+ * The copy must not remain on disk. On Linux it is an unlinked file that is accessed through `/proc`, so nothing is
+ * left if the process is killed. On other systems it has a name until it is opened, so killing the process before then
+ * leaves the copy behind. On any system the copy's folder may be left behind, but only its owner can access it.
  */
 import { closeSync, existsSync, mkdtempSync, openSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -76,8 +75,8 @@ export class SqliteEngine implements Engine {
       const state = await copyDatabase(path, file, attempt.label, timeoutMs)
       const { Database } = (await import('node-sqlite3-wasm')).default
       const database = new Database(file, { readOnly: true, fileMustExist: true })
-      const said = database.get('PRAGMA encoding')?.['encoding']
-      const encoding = typeof said === 'string' ? said : 'UTF-8'
+      const reported = database.get('PRAGMA encoding')?.['encoding']
+      const encoding = typeof reported === 'string' ? reported : 'UTF-8'
       rmSync(file)
       this.#copy = { folder, database, decode: textDecoder(encoding.toLowerCase()), state }
       return this.#copy
@@ -99,8 +98,8 @@ export class SqliteEngine implements Engine {
 }
 
 /**
- * Makes a file without a name, and on Linux a link at `path` that leads to it. The file is gone when its last
- * descriptor is closed. On other systems nothing is left at `path`, and the copy becomes an ordinary file there.
+ * Creates an unlinked file, which disappears when its last descriptor is closed. On Linux, `path` becomes a symlink to
+ * it. On other systems nothing is left at `path`, so the copy is later created there as an ordinary file.
  */
 function openNameless(path: string): number {
   const handle = openSync(path, 'wx', 0o600)

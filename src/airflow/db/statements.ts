@@ -1,4 +1,7 @@
-/** Runs statements on any PostgreSQL or MySQL server, with the TLS, time limits and errors that Airflow's database gets. */
+/**
+ * Runs statements on any PostgreSQL or MySQL server, with the same TLS handling, timeouts and errors as for Airflow's
+ * database.
+ */
 import { labelOf, type ServerDsn } from './dsn.ts'
 import type { Session } from './engine.ts'
 import { MysqlEngine } from './mysql.ts'
@@ -6,7 +9,10 @@ import { PostgresEngine } from './postgres.ts'
 
 const TIMEOUT_MS = 30_000
 
-/** One connection and one transaction. @throws {AirflowDatabaseError}, which never quotes a statement. */
+/**
+ * Opens a connection and runs `work` in one transaction.
+ * @throws {AirflowDatabaseError} with a message that never quotes a statement.
+ */
 export async function onServer<T>(
   dsn: ServerDsn,
   work: (session: Session) => Promise<T>,

@@ -1,19 +1,20 @@
 /**
- * Finds out which columns Airflow's two tables have, and which versions of Airflow that fits. The columns decide what
- * is read; the revision that alembic keeps only names the version more exactly (`airflow-line.ts`).
+ * Detects the columns of Airflow's `connection` and `variable` tables, and the Airflow versions that they match. The
+ * columns determine what is read. The Alembic revision only identifies the version more precisely (see
+ * `airflow-line.ts`).
  *
- *   2.7 to 3.0    no teams (2.8 changed types of columns, no names)
+ *   2.7 to 3.0    no teams (2.8 changed column types, but no names)
  *   3.1           team_id, and a table `team`
  *   3.2 and 3.3   team_name
  *
- * An unknown mix of columns is read as well, as far as the columns are known, and the report says so.
+ * If the columns match no known version, the known columns are still read and the report mentions the others.
  */
 import { type AirflowLines, airflowLines, shown } from './airflow-line.ts'
 import type { TableName } from './database.ts'
 import { type Attempt, failed } from './failures.ts'
 import type { Catalogue } from './catalogue.ts'
 
-/** Beside `id`, in the order in which they are read. Columns that Plenum does not know are never touched. */
+/** The columns that Plenum reads in addition to `id`, in order. Other columns are never touched. */
 export const KNOWN_COLUMNS: Readonly<Record<TableName, readonly string[]>> = {
   connection: [
     'conn_id',
@@ -33,19 +34,19 @@ export const KNOWN_COLUMNS: Readonly<Record<TableName, readonly string[]>> = {
   variable: ['key', 'val', 'description', 'is_encrypted', 'team_id', 'team_name'],
 }
 
-/** Columns without which a table is not Airflow's. */
+/** The required columns. A table that lacks any of them is not an Airflow table. */
 const NEEDED: Readonly<Record<TableName, readonly string[]>> = {
   connection: ['id', 'conn_id', 'conn_type', 'password', 'is_encrypted', 'extra'],
   variable: ['id', 'key', 'val', 'is_encrypted'],
 }
 
-/** Columns that are not text. Everything else is read as text, whatever type it has. */
+/** The numeric and boolean columns. All other columns are read as text, whatever their type. */
 export const NUMBERS: ReadonlySet<string> = new Set(['id', 'port', 'is_encrypted', 'is_extra_encrypted'])
 export const FLAGS: ReadonlySet<string> = new Set(['is_encrypted', 'is_extra_encrypted'])
 
 export interface Shape {
   readonly schema: string | undefined
-  /** Those of `KNOWN_COLUMNS` that are there. */
+  /** The columns from `KNOWN_COLUMNS` that exist in this database. */
   readonly columns: Readonly<Record<TableName, readonly string[]>>
   readonly joinsTeams: boolean
   readonly airflow: AirflowLines
@@ -69,9 +70,7 @@ export function shapeOf(catalogue: Catalogue, attempt: Attempt): Shape {
     facts: [
       airflow.fact,
       ...unknownFacts(catalogue),
-      ...(needsTeams && !catalogue.hasTeams
-        ? ['table "team" cannot be read: teams of rows are not known by name']
-        : []),
+      ...(needsTeams && !catalogue.hasTeams ? ['cannot read table "team", so team names are unknown'] : []),
     ],
   }
 }

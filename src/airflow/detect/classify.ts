@@ -1,9 +1,10 @@
 /**
- * Guesses from a name and its value whether they are a secret, configuration or unknown, and gives the reason.
+ * Classifies a name and its value as a secret, configuration or unknown, and gives the reason. The rules are
+ * heuristics.
  *
- * Signs of a secret win, because a setting in Vault does no harm and a secret outside of it does. The name of a secret
- * counts more than the look of its value, unless the value can be nothing but a setting: a password may be `12345` or
- * `default`, and no password is `https://db:5432`.
+ * Evidence of a secret takes priority, because storing a setting in Vault is harmless, while leaving a secret outside
+ * Vault is not. A secret-like name overrides the appearance of the value, unless the value can only be a setting. For
+ * example, a password may be `12345` or `default`, but never `https://db:5432`.
  */
 import { isSensitiveName } from '../index.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
@@ -13,17 +14,17 @@ import { isUuid, looksRandom } from './randomness.ts'
 import { type SecretContent, secretShape } from './secret-shapes.ts'
 import { certainSetting, likelySetting } from './setting-shapes.ts'
 
-/** `because` is a fixed text: it holds neither the value nor a piece of it. */
+/** The result of classifying a value. `because` is a fixed string that never contains any part of the value. */
 export interface Classification {
   readonly kind: 'secret' | 'configuration' | 'unknown'
   readonly because: string
-  /** The kind of secret, where the value alone shows it and another remedy is needed. */
+  /** The kind of secret. Set only if it can be recognised from the value alone and calls for a different fix. */
   readonly holds?: SecretContent | undefined
 }
 
 /**
- * A secret in a value. `path` leads from the value to the key that gives the secret away; it is empty where the value's
- * own name does.
+ * A secret found inside a value. `path` lists the keys that lead to the secret. It is empty if the name of the whole
+ * value identifies it as a secret.
  */
 export interface FoundSecret extends Pick<Classification, 'because' | 'holds'> {
   readonly path: readonly (string | number)[]
@@ -34,8 +35,8 @@ export function classifyName(name: string, value: Sensitive<string>): Classifica
 }
 
 /**
- * Finds the secrets in a value of any shape. Everything below the name of a secret is judged by that name, as Airflow
- * masks it. A key whose name says nothing is judged by the name above it.
+ * Finds the secrets in any JSON value. Everything nested under a secret-like name is classified by that name, which
+ * matches how Airflow masks values. A key with an unrecognised name is classified by its parent's name.
  */
 export function findSecrets(name: string, value: Json): readonly FoundSecret[] {
   if (typeof value !== 'object' || value === null) {
@@ -49,7 +50,7 @@ export function findSecrets(name: string, value: Json): readonly FoundSecret[] {
   }
   if (Array.isArray(value)) {
     return value.flatMap((item: Json, index) =>
-      // A text in a list has no key of its own, so the path ends at the list.
+      // A scalar in a list has no key of its own, so the path ends at the list.
       findSecrets(name, item).map((found) => (typeof item === 'object' ? below(index, found) : found)),
     )
   }
@@ -69,7 +70,7 @@ function classify(name: string, value: string): Classification {
   return tree === undefined ? classifyText(name, value) : classifyTree(name, tree)
 }
 
-const SWITCH: Classification = { kind: 'configuration', because: 'the value is a switch' }
+const SWITCH: Classification = { kind: 'configuration', because: 'the value is a boolean' }
 
 function classifyText(name: string, value: string): Classification {
   const secret = secretShape(name, value)
@@ -84,17 +85,17 @@ function classifyText(name: string, value: string): Classification {
   if (meaning?.isIdentifier !== true && looksRandom(value))
     return { kind: 'secret', because: 'the value is long and looks random' }
   if (meaning !== undefined) return { kind: 'configuration', because: meaning.because }
-  if (isUuid(value)) return { kind: 'unknown', because: 'the value is a UUID, which may be an id or a key' }
-  return { kind: 'unknown', because: 'neither its name nor its value tells' }
+  if (isUuid(value)) return { kind: 'unknown', because: 'the value is a UUID, which could be an ID or a key' }
+  return { kind: 'unknown', because: 'neither the name nor the value shows whether it is a secret' }
 }
 
 function classifyTree(name: string, tree: Json): Classification {
   const [found] = findSecrets(name, tree)
   if (found !== undefined)
-    return { kind: 'secret', because: 'the value is JSON with a secret in it', holds: found.holds }
+    return { kind: 'secret', because: 'the value is JSON that contains a secret', holds: found.holds }
   if (scalarsOf(tree).every((scalar) => classifyScalar(name, scalar).kind === 'configuration'))
-    return { kind: 'configuration', because: 'the value is JSON that holds settings' }
-  return { kind: 'unknown', because: 'the value is JSON, and nothing in it tells' }
+    return { kind: 'configuration', because: 'the value is JSON that contains only settings' }
+  return { kind: 'unknown', because: 'the value is JSON that may or may not contain a secret' }
 }
 
 type Scalar = Exclude<Json, object>

@@ -1,9 +1,9 @@
 /**
- * Guesses from a name and its value whether they are a secret or configuration, and says why. Imports need it for
- * sources that know nothing of Airflow, and `hub/` for secrets that people write into plenum.yaml in clear. Pure. The
- * caller decides what to do about a secret.
+ * Guesses from a name and its value whether the value is a secret or configuration, and gives the reason. Imports use
+ * this for sources that are not specific to Airflow, and `hub/` uses it to detect plaintext secrets in plenum.yaml. The
+ * caller decides what to do about a secret. Pure.
  *
- * What Airflow itself masks is another question: `isSensitiveName` in `src/airflow`.
+ * To check whether Airflow itself masks a name, use `isSensitiveName` in `src/airflow` instead.
  */
 export { type Classification, classifyName, findSecrets, type FoundSecret } from './classify.ts'
 export { jsonOf } from './json.ts'

@@ -1,11 +1,14 @@
-/** Parses a value that is the JSON text of a list or an object. */
+/** Parses strings that contain a JSON array or object. */
 import type { Json } from '../../base/sensitive/index.ts'
 import { DEEPEST } from '../../base/text/index.ts'
 import { parseJsonText } from '../connection.ts'
 
 const MAX_LENGTH = 1_000_000
 
-/** Undefined for any other text, and for what is too large or too deep to look into. */
+/**
+ * Parses a JSON array or object. Returns undefined for any other string, or if the JSON is too large or too deeply
+ * nested.
+ */
 export function jsonOf(text: string): Json | undefined {
   if (text.length > MAX_LENGTH || !/^\s*[[{]/.test(text)) return undefined
   const parsed = parseJsonText(text)?.value

@@ -1,6 +1,6 @@
 /**
- * Guesses from a name alone whether its value is a secret or configuration. The tables have single words of names:
- * `DB_PASSWORD`, `dbPassword` and `db.password` all consist of `db` and `password`.
+ * Guesses from a name alone whether its value is a secret or configuration. Names are split into words, which are
+ * looked up in tables: `DB_PASSWORD`, `dbPassword` and `db.password` all consist of `db` and `password`.
  */
 import { isSensitiveName } from '../index.ts'
 
@@ -8,44 +8,45 @@ interface NameMeaning {
   readonly kind: 'secret' | 'configuration'
   readonly because: string
   /**
-   * Whether the value is a secret although it looks like configuration. `all`: always, as a webhook's URL is the secret
-   * itself. `likely`: unless it can be nothing but configuration, as a password may look like a number or a host.
-   * Undefined: never, because the name only mentions a secret (`MAX_TOKENS`).
+   * When the name marks a value as a secret even though the value looks like configuration:
+   * - `all`: always. For example, a webhook URL is itself the secret.
+   * - `likely`: unless the value can only be configuration. A password may look like a number or a host.
+   * - undefined: never, because the name only mentions a secret (`MAX_TOKENS`).
    */
   readonly outweighs?: 'all' | 'likely' | undefined
-  /** Whether values of this name look random without being secret: `GIT_COMMIT`. */
+  /** Whether values with this name look random but are not secret, such as `GIT_COMMIT`. */
   readonly isIdentifier?: boolean
-  /** Whether the name is that of a folder, whose path may have a random id in it: `CACHE_DIR`. */
+  /** Whether the name refers to a folder, such as `CACHE_DIR`. A folder's path may contain a random ID. */
   readonly isFolder?: boolean
 }
 
-/** Names with a fixed meaning, which the tables of words below would judge wrongly. */
+/** Names with a fixed meaning that the word tables below would misclassify. */
 const WELL_KNOWN: ReadonlyMap<string, NameMeaning> = new Map<string, NameMeaning>([
   [
     'AWS_ACCESS_KEY_ID',
-    { kind: 'secret', because: 'the name is the other half of AWS_SECRET_ACCESS_KEY', outweighs: 'likely' },
+    { kind: 'secret', because: 'the name is the ID that goes with AWS_SECRET_ACCESS_KEY', outweighs: 'likely' },
   ],
-  ['AWS_SESSION_TOKEN', { kind: 'secret', because: 'the name is one of an AWS key', outweighs: 'likely' }],
-  ['VAULT_SECRET_ID', { kind: 'secret', because: 'the name is one of a Vault login', outweighs: 'likely' }],
-  ['VAULT_ROLE_ID', { kind: 'secret', because: 'the name is one of a Vault login', outweighs: 'likely' }],
-  ['GOOGLE_APPLICATION_CREDENTIALS', { kind: 'configuration', because: 'the name is that of a path to a file' }],
-  ['AWS_SHARED_CREDENTIALS_FILE', { kind: 'configuration', because: 'the name is that of a path to a file' }],
-  ['SSH_AUTH_SOCK', { kind: 'configuration', because: 'the name is that of a socket' }],
+  ['AWS_SESSION_TOKEN', { kind: 'secret', because: 'the name refers to an AWS credential', outweighs: 'likely' }],
+  ['VAULT_SECRET_ID', { kind: 'secret', because: 'the name refers to a Vault credential', outweighs: 'likely' }],
+  ['VAULT_ROLE_ID', { kind: 'secret', because: 'the name refers to a Vault credential', outweighs: 'likely' }],
+  ['GOOGLE_APPLICATION_CREDENTIALS', { kind: 'configuration', because: 'the name refers to a file path' }],
+  ['AWS_SHARED_CREDENTIALS_FILE', { kind: 'configuration', because: 'the name refers to a file path' }],
+  ['SSH_AUTH_SOCK', { kind: 'configuration', because: 'the name refers to a socket' }],
 ])
 
-/** Working directories of a shell. In lower case `pwd` is a password. */
+/** The shell's working directory variables. Matched case-sensitively, because lower-case `pwd` means a password. */
 const SHELL = words('PWD OLDPWD')
 
-/** A name with one of these words is that of a secret. Airflow's own list (`isSensitiveName`) has more. */
+/** Words that mark a name as a secret, in addition to those in Airflow's own list (`isSensitiveName`). */
 const SECRET_WORDS = words(
   'pass passcode pwd psw pw creds credential credentials jwt sas pat salt pepper otp totp mnemonic cookie webhook',
 )
-/** Words that mean a secret only at the end of a name: `REDIS_AUTH`, and not `AUTH_TYPE`. */
+/** Words that indicate a secret only at the end of a name: `REDIS_AUTH` is a secret, but `AUTH_TYPE` is not. */
 const LAST_WORDS = words('key keys auth pin seed hmac cert_key')
-/** Words before `key` that say that the key is not secret: `PUBLIC_KEY`, `CACHE_KEY`. */
+/** Words that mark a key as non-secret when they precede `key`, as in `PUBLIC_KEY` and `CACHE_KEY`. */
 const OPEN_KEYS = words('public primary foreign sort partition cache object group index routing s3 host')
 
-/** Last words of names that are only about a secret: `TOKEN_TTL`, `PASSWORD_FILE`. */
+/** Final words of names that describe a secret instead of containing one, such as `TOKEN_TTL` and `PASSWORD_FILE`. */
 const ABOUT = words(
   'file path dir directory name url uri host hostname port endpoint server expiry expires expiration ttl lifetime age',
   'length len size type kind algorithm alg method header version count days hours minutes seconds enabled disabled',
@@ -53,26 +54,29 @@ const ABOUT = words(
   'username id ids prefix suffix field arn role format encoding mode cmd command',
 )
 /**
- * Parts of names that Airflow masks because the value may hold a login. They are ignored here: the value itself shows
- * whether it holds one.
+ * Name parts that Airflow masks because the value may contain credentials. They are ignored here, because the value
+ * itself is checked for credentials.
  */
 const MAY_HOLD = /prox(?:y|ies)|service_account|dsn/g
 
 const ALWAYS = /(?:^|_)(?:webhook_url|secret_id|connection_string|conn_str|basic_auth|auth_header)$/
 
 /**
- * First words of names that are a switch or a limit, although they mention a secret: `ALLOW_EMPTY_PASSWORD`,
+ * First words of names that mention a secret but refer to a boolean or a limit, such as `ALLOW_EMPTY_PASSWORD` and
  * `MAX_TOKENS`.
  */
 const MEASURES = words('allow use enable disable require max min num is has with without skip')
-/** Last parts that only tell several secrets apart: `API_KEY_PROD`, `DB_PASSWORD_2`. */
+/** Suffixes that only distinguish one secret from another, as in `API_KEY_PROD` and `DB_PASSWORD_2`. */
 const WHICH_ONE = /^(?:\d+|dev|test|stage|staging|prod|production|live|sandbox|old|new|current|previous|backup)$/
 
 const IDENTIFIERS = words(
   'user username login id ids uid uuid guid commit sha sha1 sha256 sha512 md5 digest checksum etag revision fingerprint',
 )
 
-/** `path` and `file` are missing, because a URL's path may hold a token, and `KEY_FILE` the key itself. */
+/**
+ * Words that refer to a folder. `path` and `file` are excluded because a URL path may contain a token, and `KEY_FILE`
+ * may contain the key itself.
+ */
 const FOLDERS = words('dir directory folder home')
 
 const CONFIGURATION_WORDS = words(
@@ -90,16 +94,15 @@ export function isSecretName(name: string): boolean {
 }
 
 export function nameMeaning(name: string): NameMeaning | undefined {
-  if (SHELL.has(name)) return { kind: 'configuration', because: "the name is the shell's own" }
+  if (SHELL.has(name)) return { kind: 'configuration', because: 'the name is a standard shell variable' }
   const known = WELL_KNOWN.get(name.toUpperCase())
   if (known !== undefined) return known
   const parts = normalise(name).split('_')
-  if (namesSecret(parts))
-    return { kind: 'secret', because: 'the name is one of a secret', outweighs: outweighed(parts) }
+  if (namesSecret(parts)) return { kind: 'secret', because: 'the name suggests a secret', outweighs: outweighed(parts) }
   const last = parts.at(-1) ?? ''
   const isIdentifier = IDENTIFIERS.has(last)
   if (!isIdentifier && !CONFIGURATION_WORDS.has(last)) return undefined
-  return { kind: 'configuration', because: 'the name is one of a setting', isIdentifier, isFolder: FOLDERS.has(last) }
+  return { kind: 'configuration', because: 'the name suggests a setting', isIdentifier, isFolder: FOLDERS.has(last) }
 }
 
 function namesSecret(parts: readonly string[]): boolean {
@@ -115,14 +118,14 @@ function isOpenKey(parts: readonly string[]): boolean {
 
 function holdsSecretWord(parts: readonly string[]): boolean {
   if (isSensitiveName(parts.join('_').replaceAll(MAY_HOLD, ''))) return true
-  // Without a separator: `PGPASS`, `dbPwd` written as `DBPWD`.
+  // Also match names without a separator, such as `PGPASS` and `DBPWD`.
   return parts.some((part) => SECRET_WORDS.has(part)) || /(?<!by|com|tres|sur|over)pass$|pwd$/.test(parts.at(-1) ?? '')
 }
 
 function outweighed(parts: readonly string[]): NameMeaning['outweighs'] {
   if (parts.includes('webhook')) return 'all'
   if (MEASURES.has(parts[0] ?? '')) return undefined
-  // Without `PROD` in `API_KEY_PROD` and `2` in `DB_PASSWORD_2`.
+  // Ignore suffixes such as `PROD` in `API_KEY_PROD` and `2` in `DB_PASSWORD_2`.
   const end = parts.findLastIndex((part) => !WHICH_ONE.test(part))
   const words = parts.slice(0, end + 1)
   const last = words.at(-1) ?? ''
@@ -130,7 +133,7 @@ function outweighed(parts: readonly string[]): NameMeaning['outweighs'] {
   return isLast && last !== 'tokens' ? 'likely' : undefined
 }
 
-/** `apiKey`, `api-key`, `API_KEY` -> `api_key`. */
+/** Converts a name to snake case: `apiKey`, `api-key` and `API_KEY` all become `api_key`. */
 function normalise(name: string): string {
   return name
     .replaceAll(/([a-z\d])([A-Z])/g, '$1_$2')

@@ -1,15 +1,15 @@
-/** Tells texts that were made at random, such as keys, from words that people wrote. */
+/** Distinguishes randomly generated strings, such as keys, from human-written ones. */
 
 const SHORTEST = 20
-/** Beyond it a value is a document, not a key. */
+/** Longer values are treated as documents, not keys. */
 const MAX_LENGTH = 8192
-/** In bits per character. English words and names have less, random letters and digits more. */
+/** The minimum entropy of a random string, in bits per character. English words and names fall below it. */
 const LEAST_ENTROPY = 3.5
-/** The same for hexadecimal texts, which have at most 4 bits per character. */
+/** The minimum entropy of a random hexadecimal string. Hex has at most 4 bits per character. */
 const LEAST_HEX_ENTROPY = 3
 /**
- * How often, per character, a text changes between small letters, capitals and digits. Random letters and digits have
- * 0.4, camelCase 0.15.
+ * The minimum rate, per character, at which a random string switches between lower case, upper case and digits. Random
+ * alphanumeric strings score 0.4, and camelCase scores 0.15.
  */
 const LEAST_CHANGES = 0.2
 
@@ -20,8 +20,8 @@ export function isUuid(value: string): boolean {
 }
 
 /**
- * Whether any part of the value looks random. Punctuation separates the parts, because lists of hosts, images and
- * settings would look random as a whole.
+ * Checks whether any part of the value looks random. The value is split at punctuation first, because a list of hosts,
+ * images or settings would look random as a whole.
  */
 export function looksRandom(value: string): boolean {
   const text = value.trim()

@@ -1,8 +1,8 @@
 /**
- * Tables of what configuration looks like: URLs, paths, numbers, regions and so on. The order within a table matters
- * only for the reason that is given.
+ * Patterns for configuration values: URLs, paths, numbers, regions and so on. The order within a table only affects
+ * which reason is reported.
  *
- * Invariant: a reason is a fixed text and never repeats the value.
+ * Invariant: a reason is a fixed string and never includes the value.
  */
 import { looksRandom } from './randomness.ts'
 
@@ -11,30 +11,33 @@ interface Shape {
   readonly expression: RegExp
 }
 
-/** Longer values are never taken for a setting. */
+/** Values longer than this are never classified as a setting. */
 const LOOKED_AT = 8192
 
-/** Says why a value can only be configuration: no password looks like it. Undefined for any other value. */
+/**
+ * Returns the reason if the value can only be configuration (no password would look like it). Otherwise returns
+ * undefined.
+ */
 export function certainSetting(value: string): string | undefined {
   return settingOf(value, certainLook)
 }
 
-/** Says why a value is probably configuration, although a password may look like it. Undefined for any other value. */
+/** Returns the reason if the value is probably configuration (but could be a password). Otherwise returns undefined. */
 export function likelySetting(value: string): string | undefined {
   return settingOf(value, likelyLook)
 }
 
 type Look = (text: string) => string | undefined
 
-function settingOf(value: string, look: Look): string | undefined {
+function settingOf(value: string, match: Look): string | undefined {
   if (value.length > LOOKED_AT) return undefined
   const text = value.trim()
-  return look(text) ?? listOf(text, look)
+  return match(text) ?? listOf(text, match)
 }
 
-function listOf(text: string, look: Look): string | undefined {
+function listOf(text: string, match: Look): string | undefined {
   const items = text.split(',').map((item) => item.trim())
-  const isList = items.length > 1 && items.every((item) => item === '' || look(item) !== undefined)
+  const isList = items.length > 1 && items.every((item) => item === '' || match(item) !== undefined)
   return isList ? 'the value is a list of settings' : undefined
 }
 
@@ -46,7 +49,10 @@ function inTable(table: readonly Shape[], text: string): string | undefined {
   return table.find(({ expression }) => expression.test(text))?.because
 }
 
-/** Finds nothing for a text that looks random: a key in base64 may look like a path, and a token like a dotted name. */
+/**
+ * Like `inTable`, but never matches a random-looking string, because a base64 key can resemble a path and a token can
+ * resemble a dotted name.
+ */
 function unlessRandom(table: readonly Shape[], text: string): string | undefined {
   const because = inTable(table, text)
   return because === undefined || [text, ...text.split('/')].some(looksRandom) ? undefined : because
@@ -56,7 +62,7 @@ export function matching(because: string, expression: RegExp): Shape {
   return { because, expression }
 }
 
-/** Public values, although they look random. */
+/** Values that look random but are public. */
 const OPEN: readonly Shape[] = [
   matching('the value is a certificate or a public key', /^-----BEGIN (?:[A-Z0-9]+ )*(?:CERTIFICATE|PUBLIC KEY)-----/),
   matching('the value is a public key', /^(?:\S+ )?(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-\S+) AAAA/),
@@ -70,25 +76,28 @@ const CERTAIN: readonly Shape[] = [
     /^[\w+.:-]+:\/\/(?:[\w.-]*|\[[\da-fA-F:]+\])(?::\d+)?(?:[/?][^\s@]*)?$/,
   ),
   matching('the value is a path', /^(?:~|\.{1,2})?(?:\/[\w.@+-]+){2,}\/?$/),
-  matching('the value is a path to a file', /^(?:~?\/)?(?:[\w.-]+\/)+[\w.-]+\.[a-z][a-z\d]{1,8}$/),
-  matching('the value is a host and its port', /^(?:localhost|[a-z\d]+(?:[.-][a-z\d]+)+):\d{2,5}$/i),
+  matching('the value is a file path', /^(?:~?\/)?(?:[\w.-]+\/)+[\w.-]+\.[a-z][a-z\d]{1,8}$/),
+  matching('the value is a host and port', /^(?:localhost|[a-z\d]+(?:[.-][a-z\d]+)+):\d{2,5}$/i),
   matching('the value is a list of paths', /^(?:\/[\w.@+-]+)+(?::(?:\/[\w.@+-]+)+)+$/),
-  matching('the value is a network', /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/),
+  matching('the value is a CIDR range', /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/),
 ]
 
-/** Values with an id in them that may look random: that of a shared folder, a cluster or a subnet. */
+/** Values that may contain a random-looking ID, such as the ID of a shared folder, cluster or subnet. */
 const WITH_IDS: readonly Shape[] = [
   matching('the value is a URL without credentials', /^[\w+.:-]+:\/\/(?:[\w.-]+@)?[\w.-]*(?::\d+)?(?:[/?][^\s@]*)?$/),
   matching(
     'the value is a host',
     /^(?:localhost|\d{1,3}(?:\.\d{1,3}){3}|(?:[a-z\d](?:[a-z\d-]*[a-z\d])?\.)+[a-z]{2,12}|\[[\da-f:]+\])(?::\d{1,5})?$/i,
   ),
-  matching('the value is the id of a cloud resource', /^[a-z]{1,12}-[\da-f]{8,17}$/),
+  matching('the value is a cloud resource ID', /^[a-z]{1,12}-[\da-f]{8,17}$/),
 ]
 
 const LIKELY: readonly Shape[] = [
-  matching('the value is a switch', /^(?:y|n|enabled?|disabled?|none|null|default|auto)$/i),
-  matching('the value is a host and its port', /^[a-z][a-z\d_-]*:\d{2,5}$/i),
+  matching(
+    'the value is a keyword such as enabled, none or auto',
+    /^(?:y|n|enabled?|disabled?|none|null|default|auto)$/i,
+  ),
+  matching('the value is a host and port', /^[a-z][a-z\d_-]*:\d{2,5}$/i),
   matching('the value is an image name', /^(?:[\w.-]+(?::\d+)?\/)?[a-z\d._-]+(?:\/[a-z\d._-]+)*:[\w.-]{1,40}$/),
   matching('the value is a number', /^[-+]?\d{1,12}(?:\.\d{1,12})?$/),
   matching('the value is a duration or a size', /^\d{1,9}(?:\.\d+)?\s?(?:ms|s|m|h|d|w|[kmgt]i?b?|%)$/i),
@@ -99,7 +108,7 @@ const LIKELY: readonly Shape[] = [
   matching('the value is a version', /^v?\d+\.\d+(?:\.\d+)*(?:[-+.]?(?:alpha|beta|rc|dev|post)?[.\d]*)?$/i),
   matching('the value is a log level', /^(?:trace|debug|info|notice|warn|warning|error|critical|fatal)$/i),
   matching(
-    'the value names an environment',
+    'the value is an environment name',
     /^(?:dev|develop|development|local|test|testing|qa|int|stage|staging|uat|pre-?prod|prod|production|sandbox|demo)$/i,
   ),
   matching(

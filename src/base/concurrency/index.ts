@@ -1,6 +1,6 @@
 /**
- * Concurrent work inside one process: a limit on how many things run at once (`map-bounded.ts`), the limit that suits a
- * server (`pace.ts`), and one after the other where they would disturb each other (`turns.ts`).
+ * In-process concurrency helpers: a map with a concurrency limit (`map-bounded.ts`), a limit that adapts to a server's
+ * response times (`pace.ts`), and a per-key mutex (`turns.ts`).
  */
 export { type Bound, mapBounded } from './map-bounded.ts'
 export { Pace } from './pace.ts'

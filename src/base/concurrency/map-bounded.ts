@@ -1,16 +1,17 @@
 /**
- * Does the same work for many items, with a limit on how many run at once.
+ * Runs an async function over many items with a concurrency limit.
  *
- * Invariant: after the first failure nothing new is started, what is under way is waited for, and the first error is
- * the one thrown. It does not retry and knows no time limit: both belong to the work itself.
+ * Invariant: after the first failure, no new item is started, running items are awaited, and the first error is thrown.
+ * Retries and timeouts are up to the function.
  */
 
 /**
- * How many items are worked on at once, at least 1. A `limit` may change: it is read again whenever an item is done.
+ * The maximum number of items to process concurrently (at least 1). An object's `limit` may change during the run,
+ * because it is read again after each item.
  */
 export type Bound = number | { readonly limit: number }
 
-/** Results in the order of the items. */
+/** Maps `items` concurrently, up to `bound` at a time, and returns the results in input order. */
 export async function mapBounded<T, R>(
   items: readonly T[],
   bound: Bound,

@@ -1,20 +1,21 @@
 /**
- * Finds out how many requests to have under way at once with one server, from how long its answers take.
+ * Adapts the number of concurrent requests to a server, based on its response times.
  *
- * - While answers take less than twice as long as the shortest one, most of that time is spent on the network, and the
- *   limit is doubled. That matters for a distant server: if it is 30 ms away, 32 requests at once are a thousand a
- *   second, however fast the server is.
- * - When they take longer, the server is always busy, and more requests would only wait there. The limit stays.
- * - When they take more than four times as long, the limit is lowered.
- * - When the server refuses with "too many requests" (429), the limit is halved, and never grows again.
+ * - If responses take less than twice as long as the fastest one, network latency dominates and the limit is doubled.
+ *   This matters for a distant server: with a 30 ms round trip, 32 concurrent requests allow only about 1,000 requests
+ *   per second, however fast the server is.
+ * - If responses take two to four times as long, the server is saturated and more requests would only queue up, so the
+ *   limit is unchanged.
+ * - If responses take more than four times as long, the limit is lowered.
+ * - If the server responds with 429 (too many requests), the limit is halved and never grows again.
  *
- * A near server answers within a millisecond when idle, and much later under load, so that its limit stays the lowest
- * one. This class has no clock: its callers measure the answers.
+ * A nearby server responds within a millisecond when idle and much more slowly under load, so its limit stays at the
+ * minimum. This class has no clock: callers measure the response times.
  */
 export interface PaceBounds {
-  /** The limit at the beginning. Slow answers never lower it below this. */
+  /** The initial limit. Slow responses never lower the limit below this value. */
   readonly least: number
-  /** The highest limit, because connections cost memory on both sides. */
+  /** The maximum limit. Each connection costs memory on both the client and the server. */
   readonly most: number
 }
 
@@ -22,7 +23,7 @@ export class Pace {
   #limit: number
   #most: number
   readonly #least: number
-  /** The highest limit that this will ever give. */
+  /** The highest value that `limit` can ever have. */
   readonly ceiling: number
   #shortest = Number.POSITIVE_INFINITY
   #sum = 0
@@ -36,12 +37,12 @@ export class Pace {
     this.ceiling = most
   }
 
-  /** Requests that may be under way at once. */
+  /** The current maximum number of concurrent requests. */
   get limit(): number {
     return this.#limit
   }
 
-  /** Call this with each answer. `ms`: the time since its request was sent on an open connection. */
+  /** Records a response. `ms` is the time since the request was sent on an open connection. */
   answered(ms: number): void {
     this.#shortest = Math.min(this.#shortest, ms)
     this.#sum += ms
@@ -55,10 +56,7 @@ export class Pace {
     this.#startRound()
   }
 
-  /**
-   * Call this when the server refused a request because there are too many. Refusals of requests that were under way at
-   * the same time count once.
-   */
+  /** Records a 429 response and halves the limit. Several 429 responses to concurrent requests count as one. */
   refused(): void {
     if (this.#refusedAgo < this.#limit) return
     this.#refusedAgo = 0
@@ -73,7 +71,10 @@ export class Pace {
   }
 }
 
-/** Pure. `stretch`: the average time of the last answers, divided by that of the shortest answer. */
+/**
+ * Returns the limit for the next round of requests. `stretch` is the average of the recent response times divided by
+ * the fastest response time. Pure.
+ */
 export function nextLimit(limit: number, stretch: number, { least, most }: PaceBounds): number {
   if (stretch < 2) return Math.min(most, limit * 2)
   if (stretch > 4) return Math.max(least, Math.floor(limit * 0.75))

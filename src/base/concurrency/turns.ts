@@ -1,8 +1,8 @@
 /**
- * Runs work with the same key one after the other. Work with other keys does not wait.
+ * A per-key mutex: tasks with the same key run one at a time, and tasks with different keys run concurrently.
  *
- * This is for code that reads, decides and then writes: nothing else can change the same thing in between. When a piece
- * of work fails, only its own caller gets the error.
+ * Use it for read-modify-write sequences, so that no other task changes the same data in between. If a task fails, only
+ * its own caller gets the error.
  */
 export class Turns {
   readonly #last = new Map<string, Promise<void>>()

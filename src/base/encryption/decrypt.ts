@@ -1,4 +1,7 @@
-/** Opens an age or PGP message, binary or armoured, with files of private keys. Files of the other kind are passed over. */
+/**
+ * Decrypts an age or PGP message, binary or armoured, using private key files. PGP key files are skipped for an age
+ * message, and vice versa.
+ */
 import type { Decrypter } from 'age-encryption'
 import type { Sensitive } from '../sensitive/index.ts'
 import { textWithGaps } from '../text/index.ts'
@@ -15,15 +18,15 @@ import {
 } from './key-file.ts'
 
 export interface Identities {
-  /** What `age-keygen` or `gpg --export-secret-keys` wrote. */
+  /** Paths of private key files, as written by `age-keygen` or `gpg --export-secret-keys`. */
   readonly files: readonly string[]
-  /** Called for a key file that has a passphrase. Undefined if nobody can give one. */
+  /** Returns the passphrase for a protected key file. Undefined if the user cannot be prompted. */
   readonly passphrase?: ((file: string) => Promise<Sensitive<string>>) | undefined
 }
 
 /**
- * Returns undefined when the message is for none of these keys.
- * @throws 'identity-unusable' for a key file, and 'encrypted-damaged' for the message
+ * Decrypts a message. Returns undefined if the message was not encrypted for any of the keys.
+ * @throws 'identity-unusable' if a key file cannot be used, or 'encrypted-damaged' if the message is corrupt
  */
 export function decryptWith(identities: Identities, message: Buffer): Promise<Buffer | undefined> {
   return isAgeMessage(message) ? decryptAge(identities, message) : decryptPgp(identities, message)
@@ -38,12 +41,12 @@ async function decryptAge(identities: Identities, message: Buffer): Promise<Buff
       const unlocker = new age.Decrypter()
       unlocker.addPassphrase(await passphraseOf(identities, file))
       bytes = await openAge(unlocker, bytes)
-      if (bytes === undefined) throw unusable(`the passphrase does not open ${file}`)
+      if (bytes === undefined) throw unusable(`incorrect passphrase for ${file}`)
     }
     try {
       for (const key of ageKeysIn(bytes)) decrypter.addIdentity(key)
     } catch {
-      throw unusable(`${file} holds something other than private age keys`)
+      throw unusable(`${file} contains something that is not a private age key`)
     }
   }
   return openAge(decrypter, message)
@@ -72,11 +75,11 @@ async function decryptPgp(identities: Identities, bytes: Buffer): Promise<Buffer
     const keys = await pgpKeysIn(content, file, 'identity-unusable')
     const key = keys.find((one) => message.getEncryptionKeyIDs().some((id) => one.getKeys(id).length > 0))
     if (key === undefined) continue
-    if (!key.isPrivate()) throw unusable(`${file} holds a public key, and decrypting needs the private one`)
+    if (!key.isPrivate()) throw unusable(`${file} contains a public key, but decryption requires the private key`)
     const decryptionKeys = key.isDecrypted()
       ? key
       : await decryptKey({ privateKey: key, passphrase: await passphraseOf(identities, file) }).catch(() => {
-          throw unusable(`the passphrase does not open ${file}`)
+          throw unusable(`incorrect passphrase for ${file}`)
         })
     const { data } = await decrypt({ message, decryptionKeys, format: 'binary' }).catch(damaged)
     return Buffer.from(data as Uint8Array)
@@ -85,7 +88,8 @@ async function decryptPgp(identities: Identities, bytes: Buffer): Promise<Buffer
 }
 
 async function passphraseOf({ passphrase }: Identities, file: string): Promise<string> {
-  if (passphrase === undefined) throw unusable(`${file} has a passphrase, and nobody can be asked for it`)
+  if (passphrase === undefined)
+    throw unusable(`${file} is protected by a passphrase, but Plenum cannot prompt for it in this session`)
   return (await passphrase(file)).reveal()
 }
 
@@ -94,5 +98,5 @@ function unusable(message: string): RecipientError {
 }
 
 function damaged(): never {
-  throw new RecipientError('encrypted-damaged', 'the file is cut off or altered, or neither age nor PGP encrypted it')
+  throw new RecipientError('encrypted-damaged', 'the file is truncated, was modified, or is not an age or PGP message')
 }

@@ -1,13 +1,19 @@
-/** Reads public keys and encrypts for them. A key that cannot take a message is refused when it is read. */
+/**
+ * Reads public keys and encrypts messages for them. A key that cannot be used for encryption is rejected when it is
+ * read.
+ */
 import type { Key } from 'openpgp'
 import { ageKeysIn, loadOpenPgp, pgpKeysIn, readKeyBytes, RecipientError } from './key-file.ts'
 
-/** `id` may be shown: it is age's public key, or the fingerprint of a PGP key. */
+/** A public key to encrypt for. `id` is safe to display: it is the age public key or the PGP fingerprint. */
 export type Recipient =
   | { readonly kind: 'age'; readonly id: string }
   | { readonly kind: 'pgp'; readonly id: string; readonly key: Key }
 
-/** `given` is `age1…`, a file with such lines, or a file of public PGP keys. Returns at least one recipient. */
+/**
+ * Reads the recipients from `given`: an age public key (`age1…`), a file of such keys, or a file of public PGP keys.
+ * Returns at least one recipient.
+ */
 export async function readRecipients(given: string): Promise<Recipient[]> {
   if (isAgeRecipient(given)) return [await ageRecipient(given, given)]
   const bytes = readKeyBytes(given, 'recipient-unusable')
@@ -17,20 +23,23 @@ export async function readRecipients(given: string): Promise<Recipient[]> {
   return Promise.all(keys.map((key) => pgpRecipient(key, given)))
 }
 
-/** Any other recipient is the path of a file. */
+/** Checks whether `given` is an age public key. Any other recipient is treated as a file path. */
 export function isAgeRecipient(given: string): boolean {
   return /^age1[a-z0-9]+$/.test(given)
 }
 
-/** @throws unless all are of one kind, because a message is either age's or PGP's */
+/**
+ * Returns whether the recipients are age or PGP keys.
+ * @throws if there are none or the kinds are mixed, because a message is in either age or PGP format
+ */
 export function kindOf(recipients: readonly Recipient[]): Recipient['kind'] {
   const [kind, another] = new Set(recipients.map((one) => one.kind))
-  if (kind === undefined) throw unusable('there is no recipient to encrypt for')
-  if (another !== undefined) throw unusable('one file cannot be encrypted for both age and PGP keys')
+  if (kind === undefined) throw unusable('no recipient to encrypt for')
+  if (another !== undefined) throw unusable('cannot encrypt one file for both age and PGP keys')
   return kind
 }
 
-/** Each of the recipients can open the result alone. With `armor` it is ASCII text. */
+/** Encrypts `plain` so that any one of the recipients can decrypt it. With `armor`, the result is ASCII text. */
 export async function encryptFor(
   recipients: readonly Recipient[],
   plain: Uint8Array,
@@ -51,12 +60,12 @@ export async function encryptFor(
 }
 
 async function ageRecipient(id: string, where: string): Promise<Recipient> {
-  if (id.startsWith('AGE-')) throw unusable(`${where} is a private key; \`age-keygen -y\` prints its public one`)
+  if (id.startsWith('AGE-')) throw unusable(`${where} is a private key; run \`age-keygen -y\` to get the public key`)
   const { Encrypter } = await import('age-encryption')
   try {
     new Encrypter().addRecipient(id)
   } catch {
-    throw unusable(`${where} is not a public age key: it is mistyped, or belongs to SSH or a plugin`)
+    throw unusable(`${where} is not a valid age public key: it is mistyped, or is an unsupported SSH or plugin key`)
   }
   return { kind: 'age', id }
 }
@@ -64,11 +73,11 @@ async function ageRecipient(id: string, where: string): Promise<Recipient> {
 async function pgpRecipient(key: Key, file: string): Promise<Recipient> {
   const id = key.getFingerprint()
   const isPrivate: boolean = key.isPrivate()
-  if (isPrivate) throw unusable(`${file} holds a private key; \`gpg --export\` prints its public one`)
+  if (isPrivate) throw unusable(`${file} contains a private key; run \`gpg --export\` to get the public key`)
   try {
     await key.getEncryptionKey()
   } catch {
-    throw unusable(`the key ${id} of ${file} has expired, is revoked, or is for signatures only`)
+    throw unusable(`key ${id} in ${file} has expired, was revoked, or can only be used for signing`)
   }
   return { kind: 'pgp', id, key }
 }

@@ -1,8 +1,9 @@
 /**
- * Encrypts for the holders of age or PGP keys, and decrypts with their key files. `age -d` and `gpg -d` open what comes
- * out, so nobody needs Plenum to get at it.
+ * Encrypts for age or PGP public keys, and decrypts with the matching key files. The output can be decrypted with `age
+ * -d` or `gpg -d`, so Plenum is not needed to read it.
  *
- * Invariant: no error repeats a key, a passphrase or a part of a message. The two libraries load when they are needed.
+ * Invariant: errors never include a key, a passphrase or any part of a message. The age and PGP libraries are loaded on
+ * demand.
  */
 export { decryptWith, type Identities } from './decrypt.ts'
 export { encryptFor, kindOf, readRecipients, type Recipient } from './encrypt.ts'

@@ -1,11 +1,14 @@
-/** Reads a file of keys, public or private, and tells whether they are age's or PGP's. */
+/** Reads a file of public or private keys and detects whether they are age or PGP keys. */
 import type * as OpenPgp from 'openpgp'
 import { readWithinLimit, textWithGaps } from '../text/index.ts'
 import { CodedError } from '../findings/coded-error.ts'
 
 type RecipientCode = 'recipient-unusable' | 'recipient-needs-openpgp' | 'identity-unusable' | 'encrypted-damaged'
 
-/** Has no `cause`: the libraries quote what they cannot read, and that may be a private key. */
+/**
+ * This error never has a `cause`, because the age and PGP libraries quote input that they cannot parse, which may be a
+ * private key.
+ */
 export class RecipientError extends CodedError<RecipientCode> {}
 
 export const AGE_ARMOR = '-----BEGIN AGE ENCRYPTED FILE-----'
@@ -13,16 +16,16 @@ export const PGP_ARMOR = '-----BEGIN PGP '
 
 export function readKeyBytes(file: string, code: RecipientCode): Buffer {
   if (/AGE-SECRET-KEY-|-----BEGIN/i.test(file))
-    throw new RecipientError(code, 'a key was given where the name of a file belongs')
+    throw new RecipientError(code, 'expected the path of a key file, but got the key itself')
   try {
     return readWithinLimit(file)
   } catch (error) {
     if (!(error instanceof Error && 'syscall' in error && 'code' in error)) throw error
-    throw new RecipientError(code, `the key file ${file} cannot be read (${String(error.code)})`)
+    throw new RecipientError(code, `cannot read key file ${file} (${String(error.code)})`)
   }
 }
 
-/** The beginning of a key or a message as text, which is enough to tell its form. */
+/** Returns the start of a key or message as a string, which is enough to detect its format. */
 export function headOf(bytes: Buffer): string {
   return textWithGaps({ bytes: bytes.subarray(0, 256) }).trimStart()
 }
@@ -32,7 +35,7 @@ export function isAgeMessage(bytes: Buffer): boolean {
   return head.startsWith('age-encryption.org/') || head.startsWith(AGE_ARMOR)
 }
 
-/** The keys of a file in age's form: one a line, with comments. Empty for any other file. */
+/** Returns the keys in an age key file (one per line, comments allowed), or an empty list for any other file. */
 export function ageKeysIn(bytes: Buffer): string[] {
   const lines = textWithGaps({ bytes })
     .split('\n')
@@ -41,7 +44,7 @@ export function ageKeysIn(bytes: Buffer): string[] {
   return /^(?:age1|AGE-|ssh-)/.test(lines[0] ?? '') ? lines : []
 }
 
-/** Takes armoured and binary keys, and the base64 that Vault's command line takes. */
+/** Parses PGP keys that are armoured, binary, or base64-encoded as the Vault CLI accepts them. */
 export async function pgpKeysIn(bytes: Buffer, file: string, code: RecipientCode): Promise<OpenPgp.Key[]> {
   const { readKeys } = await loadOpenPgp()
   const text = textWithGaps({ bytes })
@@ -50,7 +53,7 @@ export async function pgpKeysIn(bytes: Buffer, file: string, code: RecipientCode
     if (blocks !== null) return (await Promise.all(blocks.map((armoredKeys) => readKeys({ armoredKeys })))).flat()
     return await readKeys({ binaryKeys: /^[\s\w+/=]+$/.test(text) ? Buffer.from(text, 'base64') : bytes })
   } catch {
-    throw new RecipientError(code, `${file} holds neither an age key nor a PGP key`)
+    throw new RecipientError(code, `${file} does not contain an age or PGP key`)
   }
 }
 
@@ -59,6 +62,9 @@ export async function loadOpenPgp(): Promise<typeof OpenPgp> {
     return await import('openpgp')
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND')) throw error
-    throw new RecipientError('recipient-needs-openpgp', 'PGP needs the npm package openpgp, which is not installed')
+    throw new RecipientError(
+      'recipient-needs-openpgp',
+      'PGP keys require the npm package openpgp, which is not installed',
+    )
   }
 }

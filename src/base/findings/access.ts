@@ -1,27 +1,28 @@
-/** Who may do what, and what the audit logs say of it. */
+/** Error codes for `plenum access` and access reviews. */
 export const ACCESS = {
   'access-no-log': {
     happened: 'no audit log was found',
-    hint: 'give --audit-log the audit file of each node, or its folder',
+    hint: 'pass --audit-log with the audit log file of each node, or the folder that contains it',
   },
   'access-log-gaps': {
-    happened: 'the audit logs do not cover the period of the review, so it calls no grant unused',
-    hint: 'add the missing files, shorten the period with --since, or allow for idle times with --max-silence',
+    happened: 'the audit logs do not cover the whole review period, so the review does not report any access as unused',
+    hint: 'add the missing log files, shorten the period with --since, or allow longer idle periods with --max-silence',
   },
   'access-unseen': {
-    happened: 'the token may not read some roles, groups or policies, or a policy has a template or unknown syntax',
-    hint: "use an administrator's token, and read the policies that remain yourself",
+    happened:
+      'the access report is incomplete: the token is not allowed to read some roles, groups or policies, or a policy uses a template or unsupported syntax',
+    hint: "use an administrator's token, and manually review any policies that Plenum still cannot evaluate",
   },
   'access-name-unknown': {
-    happened: 'the hub has no entry, role, person or group of this name',
-    hint: '`plenum access` lists who has access, and `plenum list` the entries',
+    happened: 'the hub has no entry, role, person or group with the specified name',
+    hint: 'run `plenum access` to see who has access, or `plenum list` to see the entries',
   },
   'access-review-due': {
-    happened: 'an access review is overdue, or there never was one',
+    happened: 'an access review is overdue, or none has been done yet',
     hint: 'run `plenum access review`',
   },
   'access-record-format': {
-    happened: 'the record of the last review is damaged, or comes from a newer Plenum',
-    hint: 'use the newer Plenum that wrote it, or delete the record',
+    happened: 'the record of the last access review is damaged, or was written by a newer version of Plenum',
+    hint: 'upgrade Plenum, or delete the record of the last review',
   },
 } as const

@@ -1,19 +1,20 @@
-/** `plenum adopt` and `plenum doctor --fix`. */
+/** Error codes for `plenum adopt` and `plenum doctor --fix`. */
 export const ADOPTING = {
   'adopt-tree-dirty': {
-    happened: 'the edits would mix with changes that git does not have, so nothing was changed',
-    hint: 'commit your files first, or add --allow-dirty',
+    happened: "the project has uncommitted changes that would get mixed with Plenum's edits, so nothing was changed",
+    hint: 'commit your changes first, or pass --allow-dirty',
   },
   'adopt-not-in-vault': {
-    happened: 'an entry has another value in Vault, or could not be written or read back, so no file was changed',
-    hint: "--except ID leaves an entry out, and --overwrite writes the project's value; `plenum import folder .` says more",
+    happened:
+      'an entry already has a different value in Vault, or could not be written to Vault and read back, so no file was changed',
+    hint: "pass --except ID to skip the entry, or --overwrite to write the project's value to Vault; run `plenum import folder .` for details",
   },
   'adopt-not-editable': {
-    happened: 'plenum.yaml or `.env` cannot be edited, so nothing was changed',
-    hint: 'plenum.yaml and .env have to be UTF-8 files inside the project, and environments must not be an alias',
+    happened: 'Plenum cannot edit plenum.yaml or `.env`, so nothing was changed',
+    hint: 'make sure that plenum.yaml and .env are UTF-8 files inside the project, and that `environments` is not a YAML alias',
   },
   'adopt-unfinished': {
-    happened: 'a file could not be written, and others are changed already',
-    hint: 'remove the cause, run `plenum adopt --undo`, and adopt again',
+    happened: 'a file could not be written after other files had already been changed',
+    hint: 'fix the cause, run `plenum adopt --undo`, then run `plenum adopt` again',
   },
 }

@@ -1,27 +1,28 @@
-/** `plenum agent`. */
+/** Error codes for `plenum agent`. */
 export const AGENT = {
   'agent-folder': {
-    happened: 'the credential folder has no usable `agent.json`',
-    mend: 'give the environment the key `agent`, run `plenum up`, and name a role that only reads',
+    happened: '`agent.json` in the credential folder is missing, unreadable or invalid',
+    mend: 'set `agent` for the environment in `plenum.yaml`, run `plenum up`, and start the agent with a read-only role',
   },
   'agent-address': {
-    happened: 'the port or socket is taken, or cannot be made',
-    mend: 'see whether the agent runs already; else choose another with `--port` or `--socket`',
+    happened: 'the agent cannot listen on its port or socket, because it is already in use or cannot be created',
+    mend: 'check whether the agent is already running. If not, choose another address with `--port` or `--socket`',
   },
   'agent-loopback': {
-    happened: 'the agent listens on a port, so every local user reads as its role',
-    mend: 'give the role a machine or pod of its own, or use `--socket`',
+    happened: "the agent listens on a TCP port, so any user on this machine can read secrets with the agent's role",
+    mend: 'run each role on its own machine or pod, or use `--socket`',
   },
   'agent-outage': {
-    happened: 'Vault does not answer, so the agent serves old answers and refuses what it does not have',
-    mend: 'bring Vault back before `agent.outage` has passed',
+    happened:
+      'Vault is unavailable, so the agent serves cached responses and rejects requests that are not in its cache',
+    mend: 'make Vault available again before the cached responses are older than `agent.outage`',
   },
   'agent-shut-out': {
-    happened: "the agent's login is refused, so it has emptied its store",
-    mend: 'lift the revocation if there is one, and put valid credentials into its folder',
+    happened: "Vault rejected the agent's login, so the agent has cleared its cache",
+    mend: "if the role was revoked, lift the revocation. Then put valid credentials in the agent's credential folder",
   },
   'agent-store': {
-    happened: "the agent's store cannot be opened or written",
-    mend: 'make room, or choose a writable folder with `--store`; the store fills again as clients read',
+    happened: 'the agent cannot open or write its cache on disk',
+    mend: 'free up disk space, or choose a writable folder with `--store`. The cache is refilled as clients read secrets',
   },
 }

@@ -1,39 +1,40 @@
-/** Text in one of Airflow's forms that cannot be read, and settings for Airflow that cannot be written. */
+/** Error codes for parsing Airflow's formats and for generating Airflow settings. */
 export const AIRFLOW = {
   'airflow-settings': {
-    happened: 'Plenum cannot write the settings for Airflow, because one of the options for them is not valid',
-    mend: 'correct the option that the message names: the address is a plain http or https URL, the path of a file is absolute, a path in Vault is names joined by `/` without `data/`, and `role_id` and `secret_id` are not empty',
+    happened: 'Plenum cannot generate the Airflow settings, because one of the options is invalid',
+    mend: 'fix the option in the message. The address must be a plain http or https URL, file paths must be absolute, Vault paths must be names separated by `/` without `data/`, and `role_id` and `secret_id` must not be empty',
   },
   'airflow-version-unreadable': {
-    happened: 'Plenum cannot read a version of Airflow or of its provider',
-    mend: 'write it as `3.3` or `3.3.2`',
+    happened: 'the version number of Airflow or its HashiCorp provider is not valid',
+    mend: 'write the version like `3.3` or `3.3.2`',
   },
   'airflow-version-unsupported': {
-    happened: 'this version of Airflow or of its provider is too old to read secrets from Vault as Plenum writes them',
-    mend: 'use 2.0.0 or later, of Airflow and of the provider',
+    happened:
+      'this version of Airflow or its HashiCorp provider is too old to read the secrets that Plenum writes to Vault',
+    mend: 'use version 2.0.0 or later of both Airflow and the provider',
   },
   'airflow-uri': {
-    happened: 'Airflow could not read this connection URI',
-    mend: 'percent-encode its parts, or write the fields of the connection',
+    happened: 'the connection URI is invalid, so Airflow would not be able to parse it',
+    mend: "percent-encode each part of the URI, or specify the connection's fields separately",
   },
   'airflow-json': {
-    happened: 'Airflow could not read this connection in JSON',
-    mend: 'write a JSON object with the fields of a connection: `conn_type`, `host`, `login`, `password`, `schema`, `port`, `extra`',
+    happened: "the connection's JSON is invalid, so Airflow would not be able to parse it",
+    mend: 'use a JSON object with the connection fields `conn_type`, `host`, `login`, `password`, `schema`, `port` and `extra`',
   },
   'airflow-extra': {
-    happened: 'the `extra` of a connection is not a JSON object',
-    mend: 'write it as an object: `{"key": "value"}`',
+    happened: 'the `extra` field of a connection is not a JSON object',
+    mend: 'write `extra` as a JSON object, such as `{"key": "value"}`',
   },
   'airflow-uri-inexpressible': {
-    happened: 'this connection cannot be written as a URI',
-    mend: 'write it as JSON, or as fields',
+    happened: 'the connection cannot be represented as a URI',
+    mend: 'write the connection as JSON or as separate fields',
   },
   'airflow-fernet-key': {
-    happened: 'this is not a Fernet key',
-    mend: 'give 32 bytes in base64url, as in `[core] fernet_key` of Airflow; separate several keys with commas',
+    happened: 'the value is not a valid Fernet key',
+    mend: "use a 32-byte key in base64url, as in Airflow's `[core] fernet_key`. Separate multiple keys with commas",
   },
   'airflow-fernet-token': {
-    happened: 'a value is not encrypted with Fernet, or was encrypted with another key',
-    mend: 'give the Fernet key with which it was encrypted',
+    happened: 'a value cannot be decrypted, because it is not Fernet-encrypted or was encrypted with a different key',
+    mend: 'provide the Fernet key that the value was encrypted with',
   },
 }

@@ -1,116 +1,123 @@
-/** Backups, and the keys that they and unseal shares are encrypted for. */
+/** Error codes for backups, and for the keys that encrypt backups and unseal shares. */
 export const BACKUP = {
   'recipient-unusable': {
-    happened: 'nothing can be encrypted for this recipient; nothing was changed',
-    hint: 'give a public age key (age1…), a file of such keys, or a file that `gpg --export` wrote',
+    happened: 'a recipient is not a usable public key, so Plenum cannot encrypt for it. Nothing was changed',
+    hint: 'pass a public age key (age1…), a file of age keys, or a file written by `gpg --export`',
   },
   'recipient-needs-openpgp': {
-    happened: 'Plenum was installed without its optional dependencies, and a PGP key was given',
+    happened: 'a PGP key was specified, but Plenum was installed without the optional dependency that PGP requires',
     hint: 'run `npm install openpgp@6` where Plenum is installed, or use age keys',
   },
   'identity-unusable': {
-    happened: 'a file of private keys cannot be read or unlocked, or none of the keys fits',
-    hint: 'give --identity the file that `age-keygen` or `gpg --export-secret-keys` wrote for one of the recipients',
+    happened: 'a private key file cannot be read or unlocked, or none of the keys can decrypt the file',
+    hint: "pass --identity with a recipient's private key file, as written by `age-keygen` or `gpg --export-secret-keys`",
   },
   'encrypted-damaged': {
-    happened: 'an encrypted file fails its check',
-    hint: 'take another copy of the file',
+    happened: 'an encrypted file failed its integrity check',
+    hint: 'use another copy of the file',
   },
   'backup-format': {
-    happened: "a backup's description, or the record of backups in Vault, is damaged or comes from a newer Plenum",
-    hint: 'use the Plenum that wrote it, or take another copy',
+    happened:
+      "a backup's metadata, or the record of backups in Vault, is damaged or was written by a newer version of Plenum",
+    hint: 'use the version of Plenum that wrote the backup, or use another copy',
   },
   'backup-place': {
-    happened: 'the folder or bucket of the backups cannot be reached, read or written',
-    hint: 'check the address, the room and the rights there; S3 takes AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION',
+    happened: 'the backup folder or bucket cannot be reached, read or written',
+    hint: 'check the address, free space and permissions; for S3, set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION',
   },
   'backup-not-removed': {
-    happened: 'the new backup is stored, but an old one could not be removed',
-    hint: 'allow deletes there; or pass --keep 0, and let a lifecycle rule of the bucket expire old backups',
+    happened: 'the new backup was stored, but an old backup could not be deleted',
+    hint: 'allow deletes in the backup location, or pass --keep 0 and expire old backups with a bucket lifecycle rule',
   },
   'backup-unknown': {
-    happened: 'the place has no such backup of this hub and environment, or Vault has nothing to back up yet',
-    hint: '`plenum backup list --from PLACE` shows what there is; -e chooses the environment',
+    happened:
+      'no matching backup of this hub and environment was found in the backup location, or Vault has nothing to back up yet',
+    hint: 'run `plenum backup list --from PLACE` to see the available backups, and use -e to select the environment',
   },
   'backup-ambiguous': {
     happened:
-      'there are backups of several stores or clusters, and it is not clear which one is meant; nothing was changed',
-    hint: 'name the backup; `plenum backup list` shows the store or cluster of each',
+      'the backup location contains backups of several stores or clusters, and Plenum cannot tell which one to use. Nothing was changed',
+    hint: 'specify the backup by name; `plenum backup list` shows which store or cluster each backup belongs to',
   },
   'backup-gone': {
-    happened: "a warning: the last backup in Vault's record is no longer in its folder or bucket",
-    mend: 'find out what deleted it; a versioned bucket [may still have it](backup.md#deleted-backups)',
+    happened: 'warning: the latest backup that is recorded in Vault is missing from its folder or bucket',
+    mend: 'find out what deleted the backup. If the bucket is versioned, you [may be able to recover it](backup.md#deleted-backups)',
   },
   'backup-damaged': {
-    happened: 'a snapshot or its encrypted file is missing, cut off or altered; nothing was restored',
-    hint: '`plenum backup list` shows which backups are whole: name one of them, or take another copy',
+    happened: 'a snapshot or its encrypted file is missing, truncated or modified. Nothing was restored',
+    hint: 'run `plenum backup list` and choose an intact backup, or use another copy',
   },
   'backup-misdated': {
     happened:
-      "a warning: a backup's time is in the future or contradicts the order of the backups, so a clock was wrong",
-    hint: "check this machine's clock; `plenum backup list` shows the order, and a name chooses any backup",
+      "warning: a backup's timestamp is in the future or does not match the order of the backups, so a system clock was wrong",
+    hint: "check this machine's clock; run `plenum backup list` to see the order, and select a backup by name if needed",
   },
   'restore-unfinished': {
-    happened: 'a restore has not yet shut out what was revoked, removed or retired after its backup',
-    hint: 'run the same `plenum backup restore` again; --leave-open accepts that these things work again',
+    happened:
+      'a restore is unfinished, so access that was revoked, removed or retired after the backup was taken may work again',
+    hint: 'run the same `plenum backup restore` command again, or pass --leave-open to accept that the revoked access works again',
   },
   'restore-active-engines': {
-    happened: 'a warning: the backup has secrets engines that act on other systems as soon as it is restored',
-    mend: "tell the engines' owners first, and see [other teams' engines](backup.md#other-teams-engines)",
+    happened:
+      'warning: the backup contains secrets engines that start changing other systems as soon as it is restored',
+    mend: "notify the engines' owners before you restore (see [other teams' engines](backup.md#other-teams-engines))",
   },
   'revocation-log-gap': {
-    happened: 'a warning: a copy of the revocation log is missing, damaged or may be incomplete',
-    hint: 'after a restore, check the audit log for later revocations and removals, and repeat them',
+    happened: 'warning: a copy of the revocation log is missing, damaged or possibly incomplete',
+    hint: 'after a restore, check the audit log for revocations and removals made after the backup, and repeat them',
   },
   'revocation-unlogged': {
-    happened: 'a warning: the change is made, but a restore after the loss of Vault would not know of it',
-    hint: 'run `plenum backup`, which copies the revocation log to the backups',
+    happened:
+      'warning: the change was made, but is not yet recorded with the backups. If Vault were lost, restoring a backup would undo the change',
+    hint: 'run `plenum backup` to copy the revocation log to the backup location',
   },
   'backup-foreign': {
-    happened: 'the backup is of another cluster, kind of server or seal; nothing was restored',
-    hint: "check -e and the backup's name; a new cluster needs the seal of the old one, with the same key",
+    happened: 'the backup belongs to a different cluster, server type or seal. Nothing was restored',
+    hint: 'check -e and the backup name; a new cluster must use the same seal and seal key as the old cluster',
   },
   'backup-locked': {
-    happened: 'the backup cannot be opened without its seal or shares, or those given are too few or wrong',
-    hint: "give the shares of the backup's time with --shares, the cluster's folder with --dir, or the seal with --seal",
+    happened:
+      'the backup cannot be unsealed, because its seal or key shares are missing or wrong, or there are too few shares',
+    hint: 'pass --shares with the shares that were valid when the backup was taken, --dir with the cluster folder, or --seal with the seal',
   },
   'backup-no-program': {
-    happened:
-      'opening a snapshot of a cluster needs `vault` or `bao` on this machine, and Plenum does not download one',
-    hint: "install the server's program from its makers, and put it on PATH or its path in PLENUM_VAULT or PLENUM_OPENBAO",
+    happened: 'opening a cluster snapshot requires `vault` or `bao` on this machine, and Plenum does not download them',
+    hint: 'install an official Vault or OpenBao release and add it to PATH, or set PLENUM_VAULT or PLENUM_OPENBAO to its path',
   },
   'backup-not-isolated': {
-    happened: 'the snapshot has engines that may change live systems, and the scratch server cannot be isolated here',
+    happened:
+      'the snapshot contains secrets engines that could change live systems, and the temporary server that opens it cannot be isolated on this machine',
     mend: 'install bubblewrap on Linux, or see [isolation](backup.md#isolation)',
   },
   'backup-not-opened': {
-    happened: 'a server took the snapshot and does not serve it',
-    hint: "its log says why; on real nodes, one of the snapshot's audit devices has to work",
+    happened: 'a server accepted the snapshot, but is not serving the restored data',
+    hint: "check the server's log; on cluster nodes, at least one of the audit devices in the snapshot must be working",
   },
   'backup-differs': {
-    happened: 'the restored backup lacks versions that Vault had when it was taken, or has other values for them',
-    hint: 'do not rely on it; older backups were kept; take a new one with --prove',
+    happened:
+      'the restored backup is missing secret versions that Vault had when the backup was taken, or their values differ',
+    hint: 'do not rely on this backup, and take a new one with --prove; older backups were not deleted',
   },
   'backup-incomplete': {
-    happened: 'a warning: the backup lacks entries that plenum.yaml declares',
-    hint: 'another backup may have them: see `plenum backup list`. `plenum status` says how to add them',
+    happened: 'warning: the backup is missing entries that plenum.yaml declares',
+    hint: 'run `plenum backup list` to find another backup that may contain the entries, or `plenum status` to see how to add them',
   },
   'backup-unproven': {
     happened:
-      'a warning: the backup is stored, but this run lacks the shares, seal, program or isolation for its restore test',
-    mend: 'provide what the message names, and run `plenum backup prove`',
+      'warning: the backup was stored but not tested, because the key shares, seal, server binary or isolation that a restore test needs is unavailable',
+    mend: 'provide what the message reports as missing, then run `plenum backup prove`',
   },
   'backup-unrecorded': {
     happened:
-      'a warning: the backup was taken, but Vault did not take its record, so `cluster status` does not show it',
-    mend: 'run it with the role that `plenum cluster harden` makes, or with [its rights](backup.md#rights)',
+      'warning: the backup was taken but could not be recorded in Vault, so `plenum cluster status` does not show it',
+    mend: 'run the backup with the role that `plenum cluster harden` creates, or with a token that has [the same permissions](backup.md#rights)',
   },
   'backup-target-in-use': {
-    happened: 'the Vault that everything would be restored into is initialised or running; nothing was changed',
-    mend: 'restore into empty nodes, or add `--replace`; stop an embedded server with `plenum down`',
+    happened: 'the target of a full restore is a Vault that is already initialised or running. Nothing was changed',
+    mend: 'restore into empty nodes, or pass `--replace`. For the embedded server, stop it first with `plenum down`',
   },
   'backup-lacks-entry': {
-    happened: 'the entry did not exist, or was deleted, when this backup was taken',
-    hint: 'check the id, or choose another backup by its name or with --at',
+    happened: 'the entry did not exist, or had been deleted, when the backup was taken',
+    hint: 'check the id, or choose another backup by name or with --at',
   },
 } as const

@@ -1,4 +1,4 @@
-/** Every stable code of Plenum, by group. A code that was released stays, and keeps its meaning. */
+/** All of Plenum's error codes, by group. Once released, a code is never removed and never changes its meaning. */
 import { ACCESS } from './access.ts'
 import { ADOPTING } from './adopt.ts'
 import { AGENT } from './agent.ts'
@@ -32,19 +32,25 @@ import { SYNCING } from './sync.ts'
 import { TESTING } from './testing.ts'
 import { VAULT } from './vault.ts'
 
-/** The texts are Markdown for `docs/errors.md`, except for `hint`, which the command line prints as it is. */
+/**
+ * The documentation for one error code. `happened` and `mend` are Markdown for `docs/errors.md`. `hint` is plain text
+ * for the CLI.
+ */
 export interface Explanation {
-  /** The HTTP status that clients of the embedded server get. */
+  /** The HTTP status that the embedded server returns for this error. */
   readonly status?: number
   readonly happened: string
   readonly mend: string
   /**
-   * What the command line shows below an error that brings no hint of its own. Its message may say a part of `mend`.
+   * The default hint, which the CLI prints under an error that has no hint of its own. It may be shorter than `mend`,
+   * because the error message can already contain part of that advice.
    */
   readonly hint?: string
 }
 
-/** An explanation as the files of this folder write it: without `mend` when `hint` already says everything. */
+/**
+ * An explanation as written in the files of this folder. `mend` can be omitted, in which case it defaults to `hint`.
+ */
 type Entry = Omit<Explanation, 'mend'> & ({ readonly mend: string } | { readonly hint: string })
 
 interface Group {
@@ -54,37 +60,37 @@ interface Group {
 }
 
 export const GROUPS: readonly Group[] = [
-  group('The call and the machine', COMMAND),
+  group('Command line and local machine', COMMAND),
   group('plenum.yaml', HUB),
   group('plan, apply and verify', APPLY),
-  group('Seeing and changing one entry', ENTRIES),
+  group('Viewing and editing entries', ENTRIES),
   group('Adopting a project', ADOPTING),
   group('Pipelines', PIPELINES),
   group('Promoting and comparing environments', ENVIRONMENTS),
   group('Doctor: DAG code', DAG_CODE),
   group('Rotation', ROTATION),
   group('Services', SERVICES),
-  group('The agent', AGENT),
+  group('Agent', AGENT),
   group('Kubernetes', KUBERNETES),
   group('Vault', VAULT),
-  group('Access and its review', ACCESS),
-  group('The web page and people', PEOPLE),
-  group('A cluster: files and nodes', NODES),
-  group('A running cluster and its keys', CLUSTER_KEYS),
-  group('Credentials of roles', CREDENTIALS),
+  group('Access reviews', ACCESS),
+  group('Web UI and users', PEOPLE),
+  group('Cluster: configuration and nodes', NODES),
+  group('Cluster: operation and keys', CLUSTER_KEYS),
+  group('Role credentials', CREDENTIALS),
   group('Emergencies', REVOKING),
-  group('Backups and their keys', BACKUP),
-  group("Airflow's forms", AIRFLOW),
-  group('The embedded server: start, store, keys', STORE),
-  group('The embedded server: records and policies', RECORDS),
-  group('The embedded server: refusals', REFUSALS),
-  group("A test's own server", TESTING),
-  group('Importing: every source', IMPORTING),
+  group('Backups and encryption keys', BACKUP),
+  group('Airflow formats and settings', AIRFLOW),
+  group('Embedded server: startup, storage and keys', STORE),
+  group('Embedded server: records and policies', RECORDS),
+  group('Embedded server: rejected requests', REFUSALS),
+  group('Test server', TESTING),
+  group('Importing: all sources', IMPORTING),
   group("Importing: Airflow's database", DATABASE),
-  group('Importing: files of a deployment', FILES),
+  group('Importing: deployment files', FILES),
   group('Importing: another Vault', OTHER_VAULT),
-  group('Staying in step', SYNCING),
-  group('Cleaning up and bringing back', CLEANING),
+  group('Sync', SYNCING),
+  group('Clean-up and undo', CLEANING),
   group('Doctor: settings and containers', DOCTOR),
 ]
 
@@ -124,7 +130,10 @@ export type FindingCode =
 
 const ALL: ReadonlyMap<string, Explanation> = new Map(GROUPS.flatMap(({ codes }) => [...codes]))
 
-/** Returns undefined for a code that is not Plenum's, such as those of Node and of the operating system. */
+/**
+ * Returns the explanation of an error code, or undefined if the code is not Plenum's (for example, a Node or operating
+ * system code).
+ */
 export function explain(code: string): Explanation | undefined {
   return ALL.get(code)
 }

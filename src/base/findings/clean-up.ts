@@ -1,36 +1,36 @@
-/** Why a source could not be cleaned up after its import, or brought back. */
+/** Error codes for cleaning up a source after an import, and for undoing a clean-up. */
 export const CLEANING = {
   'finish-row-changed': {
     happened:
-      "a row in Airflow's database has changed since Plenum read it, or a new row has its id or name; nothing was changed",
-    mend: 'import again, then clean up again; to bring back a row, rename or delete the new one first',
+      "a row in Airflow's database has changed since Plenum read it, or a new row has the same id or name. Nothing was changed",
+    mend: 'run the import again, then the clean-up. If you are restoring a row, first rename or delete the new row that conflicts with it',
   },
   'finish-file-changed': {
-    happened: 'somebody edited a file while Plenum was cleaning it up; the file was not changed',
+    happened: 'a file was edited while Plenum was cleaning it up, so Plenum did not change it',
     mend: 'run the command again',
   },
   'finish-other-database': {
-    happened: 'the undo record has rows of another database than the one you named',
-    mend: 'name the database that the message names; if it is the same one, moved or restored since, add `--restored`',
+    happened: 'the rows in the undo record came from a different database than the one you specified',
+    mend: 'specify the database shown in the message. If it is the same database and has since been moved or restored, pass `--restored`',
   },
   'finish-no-database': {
-    happened: 'the undo record has rows of a database, but you named no database',
-    mend: 'name the database, with a user who may write to it',
+    happened: 'the undo record contains database rows, but you did not specify a database',
+    mend: 'specify the database, with a user that has write access',
   },
   'finish-undo-taken': {
-    happened: 'another undo record already has this id',
-    mend: 'run the command again: it takes a new id',
+    happened: 'an undo record with the same id already exists',
+    mend: 'run the command again to generate a new id',
   },
   'finish-undo-unknown': {
-    happened: 'there is no undo record with this id',
-    mend: 'list the existing ones with `--undo --list`',
+    happened: 'no undo record with the specified id was found',
+    mend: 'list the undo records with `--undo --list`',
   },
   'finish-undo-broken': {
-    happened: 'the undo record is incomplete, or was written by a later version of Plenum',
-    mend: 'restore older versions of its parts, which may still be in Vault; or use the version of Plenum that wrote it',
+    happened: 'the undo record is incomplete, or was written by a newer version of Plenum',
+    mend: "restore earlier versions of the record's parts if Vault still has them, or use the version of Plenum that wrote the record",
   },
   'finish-busy': {
-    happened: 'another run of Plenum is working on this undo record',
-    mend: 'wait until it has ended, then run the command again',
+    happened: 'another Plenum process is using this undo record',
+    mend: 'wait for the other process to finish, then run the command again',
   },
 }

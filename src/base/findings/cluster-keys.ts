@@ -1,77 +1,84 @@
-/** Initialising, unsealing and hardening a cluster, and what its status finds. */
+/** Error codes for initialising, unsealing and hardening a cluster, and for `plenum cluster status`. */
 export const CLUSTER_KEYS = {
   'cluster-node-unreachable': {
-    happened: 'a node does not answer. `init` then changes nothing; `unseal` has served the others',
-    mend: 'start it, or see its log and its disk; then run the command again',
+    happened:
+      'a node is not responding. In this case `plenum cluster init` changes nothing, and `plenum cluster unseal` continues with the other nodes',
+    mend: 'start the node, or check its log and disk, then run the command again',
   },
   'cluster-node-certificate': {
     happened:
-      "a node's certificate has ended, names another host or is not trusted; as a warning, it ends soon or there is none",
-    mend: 'run `plenum cluster renew`, or correct the address and `ca_cert` in plenum.yaml',
+      "a node's certificate has expired, is for a different host, or is not trusted. This is only a warning if the certificate expires soon or the node has none",
+    mend: 'run `plenum cluster renew`, or fix the address and `ca_cert` in plenum.yaml',
   },
   'cluster-old-ca': {
-    happened: 'a node still serves a certificate of a CA that has been replaced; `status` sent no token',
-    mend: "copy each node's folder to its machine, and restart the nodes one at a time, the leader last",
+    happened:
+      'a node still serves a certificate from a CA that has been replaced, so `plenum cluster status` did not send a token',
+    mend: "copy each node's folder to its machine, then restart the nodes one at a time, ending with the leader",
   },
   'cluster-uninitialised': { happened: 'no node has been initialised', mend: 'run `plenum cluster init`' },
   'cluster-initialised': {
-    happened: 'the cluster has its keys already; nothing was changed',
-    mend: '`plenum cluster unseal` finishes an `init` that was cut short',
+    happened: 'the cluster is already initialised. Nothing was changed',
+    mend: 'if `plenum cluster init` was interrupted, run `plenum cluster unseal` to finish it',
   },
   'cluster-keys-present': {
-    happened: 'the folder holds shares of an earlier cluster; nothing was changed',
-    mend: 'keep them for its backups, and name another folder with `--keys`',
+    happened: 'the key folder already contains key shares from an earlier cluster. Nothing was changed',
+    mend: "keep the old shares, which you need to restore that cluster's backups, and choose another folder with `--keys`",
   },
   'cluster-keys-unwritten': {
-    happened: 'a share or the root token could not be written; it was printed instead, encrypted for its holder',
-    mend: 'save the printed message under the name of the file. There is no other copy',
+    happened:
+      'a key share or the root token could not be written to its file, so it was printed instead, encrypted for its holder',
+    mend: 'save the printed message under the intended file name. It is the only copy',
   },
   'cluster-keys-lost': {
-    happened: 'the answer with the keys did not arrive, or the node failed while it made them',
-    mend: 'run `init` again; if the cluster is initialised by then, make a new cluster, and promote to it what this one holds, if anything. A node that is half initialised needs an empty data folder',
+    happened:
+      'during initialisation, the response that contains the keys was lost, or the node failed while generating them',
+    mend: 'run `plenum cluster init` again. If the cluster turns out to be initialised already, create a new cluster and promote any existing entries to it. A partly initialised node needs an empty data folder',
   },
   'cluster-keys-closed': {
-    happened: 'none of the given private keys opens the share or the root token',
-    mend: "give the holder's key with `--identity`, and the folder with `--keys`",
+    happened: 'none of the specified private keys can decrypt the key share or root token',
+    mend: "pass the holder's private key with `--identity`, and the key folder with `--keys`",
   },
   'cluster-sealed': {
-    happened: 'a node has too few shares so far, or its automatic seal does not open',
-    mend: "let further holders run `plenum cluster unseal`; for an automatic seal, see the node's log",
+    happened: 'a node is still sealed, because it has not received enough key shares or its auto-unseal failed',
+    mend: "ask more key holders to run `plenum cluster unseal`. For auto-unseal, check the node's log",
   },
   'cluster-leader': {
-    happened: 'no node leads, or more than one',
-    mend: 'start and unseal more than half of the nodes; two lasting leaders are two clusters',
+    happened: 'the cluster has no leader, or more than one',
+    mend: 'start and unseal a majority of the nodes. If two leaders persist, the nodes have formed two separate clusters',
   },
   'cluster-member': {
-    happened: 'a node has not joined, does not vote, lags behind or was removed',
-    mend: 'see its log, its disk and the way to its `cluster_addr`; `plenum cluster unseal` joins an empty node',
+    happened: 'a node has not joined the cluster, is not a voter, is lagging behind, or was removed',
+    mend: "check the node's log and disk, and that its `cluster_addr` is reachable. To join an empty node, run `plenum cluster unseal`",
   },
   'cluster-no-recovery-keys': {
-    happened: 'the cluster initialised itself, and nobody has shares for a new root token',
+    happened:
+      'the cluster initialised itself without recovery keys, so no one has the key shares needed to generate a root token',
     mend: 'run `plenum login --admin`, then `plenum cluster init`',
   },
   'cluster-audit-devices': {
-    happened: 'the cluster has no audit device, which `harden` refuses; as a warning, it has only one',
-    mend: "declare the same two in every OpenBao node's file, or run `vault audit enable`",
+    happened:
+      'the cluster has no audit device, and `plenum cluster harden` requires one. This is only a warning if the cluster has a single audit device',
+    mend: 'declare the same two audit devices in the configuration file of every OpenBao node, or run `vault audit enable`',
   },
   'cluster-not-hardened': {
-    happened: 'a step of `harden` failed; the root token was not ended',
-    mend: 'mend what the message names, and run the command again',
+    happened: 'a step of `plenum cluster harden` failed, so the root token was not revoked',
+    mend: 'fix the problem in the message, then run the command again',
   },
   'cluster-sign-in': {
-    happened: "a password, a session or a timer's credentials are missing or refused",
-    mend: 'run `plenum login --admin`; for a lost password see [cluster-keys.md](cluster-keys.md#the-way-back)',
+    happened: "a password, a login session or a scheduled job's credentials are missing, or the cluster rejected them",
+    mend: 'run `plenum login --admin`. If the password is lost, see [cluster-keys.md](cluster-keys.md#the-way-back)',
   },
   'cluster-root-alive': {
-    happened: 'a warning: a root token is valid',
-    mend: 'run `plenum cluster harden` with it',
+    happened: 'warning: a root token is still valid',
+    mend: 'run `plenum cluster harden` with that root token',
   },
   'cluster-root-refused': {
-    happened: 'the first root token has ended, or the cluster makes a new one only for an administrator',
-    mend: 'see [cluster-keys.md](cluster-keys.md#the-way-back)',
+    happened:
+      'the initial root token is no longer valid, or the cluster allows only a logged-in administrator to generate a new one',
+    mend: 'run `plenum login --admin`. If no one can log in, see [cluster-keys.md](cluster-keys.md#the-way-back)',
   },
   'cluster-backup': {
-    happened: 'a proof has failed; as a warning, backups are missing, old or unproven',
+    happened: 'a restore test failed. This is only a warning if backups are missing, old or untested',
     mend: 'run `plenum backup --prove`',
   },
 }

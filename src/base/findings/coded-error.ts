@@ -1,4 +1,7 @@
-/** The base of errors that have a stable code. `describeFailure` shows the hint, or else the catalogue's advice. */
+/**
+ * The base class for errors with a stable code. `describeFailure` shows the error's own hint, or falls back to the hint
+ * in the catalogue.
+ */
 
 export interface CodedErrorOptions {
   readonly hint?: string | undefined

@@ -1,177 +1,179 @@
-/** Wrong calls of a command, and what the machine did not let it do. */
+/** Error codes for invalid command lines and for problems on the local machine. */
 export const COMMAND = {
   'call-wrong': {
-    happened: 'the command line has an unknown command or option, or an argument is missing or wrong; nothing was done',
-    mend: '`--help` of the command shows what it takes',
+    happened:
+      'the command line has an unknown command or option, or a missing or invalid argument. Nothing was changed',
+    mend: 'run the command with `--help` to see its usage',
   },
   'hub-not-found': {
-    happened: 'there is no `plenum.yaml` in this folder, in a folder above it, or where `--hub` points',
-    mend: 'create a hub with `plenum init` or `plenum adopt`; or go to the folder of your hub, or name it with `--hub`',
+    happened: 'no `plenum.yaml` was found in the current folder or its parents, or at the path passed to `--hub`',
+    mend: "change to your hub's folder or pass it with `--hub`. To create a hub, run `plenum init` or `plenum adopt`",
   },
   'hub-unreadable': {
     happened: '`plenum.yaml` exists, but Plenum cannot read it',
-    mend: 'give yourself the right to read the file; if a folder has that name, rename the folder',
+    mend: 'make sure that you have permission to read the file. If `plenum.yaml` is a folder, rename it',
   },
   'address-untrusted': {
     happened:
-      "the folder's files name a Vault or database that you have not accepted for this folder; no credential was sent to it",
-    mend: 'if you [trust the folder](trust.md), answer yes in a terminal or add `--trust`',
+      'files in this folder specify a Vault or database address that you have not yet trusted for this folder, so no credentials were sent to it',
+    mend: 'if you [trust the folder](trust.md), confirm the prompt in a terminal or pass `--trust`',
   },
   'teams-interruption': {
     happened:
-      'the plan would take secrets from running tasks: it leaves out `teams: moving`, renames a team, removes one that shares objects, or needs new settings on the workers; nothing was changed',
-    mend: 'take the steps of the hint ([teams.md](teams.md)); `--at-once` carries the plan out as it is',
+      'running tasks would lose access to their secrets, because the plan skips the `teams: moving` step, renames a team, removes a team that shares entries, or requires new settings on the workers. Nothing was changed',
+    mend: 'follow the steps in the hint (see [teams.md](teams.md)), or pass `--at-once` to apply the plan anyway',
   },
   'teams-older-versions': {
     happened:
-      "warning: an earlier release let this team's pipeline read the original of a shared entry, with the versions from before it was shared",
-    mend: 'let whoever runs the hub run `plenum apply` without `--project`',
+      "warning: an earlier release of Plenum allowed this team's pipeline to read the original of a shared entry, including versions from before the entry was shared",
+    mend: "ask the hub's operator to run `plenum apply` without `--project`",
   },
   'teams-same-id': {
     happened:
-      'warning: a new entry has the id of one that another team keeps in its own folder; each team gets its own',
-    mend: 'choose another id, or let the operator move that entry with `--hand-over` ([teams.md](teams.md#who-owns-an-id))',
+      "warning: a new entry has the same id as an entry in another team's folder, so each team will have a separate entry with that id",
+    mend: "choose another id, or ask the hub's operator to transfer the existing entry with `--hand-over` (see [teams.md](teams.md#who-owns-an-id))",
   },
   'teams-whole-hub-first': {
     happened:
-      '`--project`, an import or sync met a Vault whose walls are not yet those of `plenum.yaml`; nothing was changed',
-    mend: 'let whoever runs the hub run `plenum apply` without `--project`',
+      'the team isolation in Vault does not match `plenum.yaml` yet, so imports, sync and commands with `--project` cannot run. Nothing was changed',
+    mend: "ask the hub's operator to run `plenum apply` without `--project`",
   },
   'environment-unknown': {
-    happened: '`plenum.yaml` has no environment of that name',
-    mend: 'choose another environment with `-e`, or declare this one below `environments`',
+    happened: 'the specified environment is not declared in `plenum.yaml`',
+    mend: 'choose another environment with `-e`, or declare it under `environments`',
   },
   'environment-undeclared': {
-    happened: 'warning: `environments` does not list `dev`, which works only because this machine still has its store',
+    happened:
+      'warning: `dev` is not listed under `environments`, and works only because its embedded store still exists on this machine',
     mend: 'add `dev: { vault: embedded }` under `environments`',
   },
   'project-unknown': {
-    happened: '`plenum.yaml` has no project of the name that `--project` gives',
-    mend: 'choose one of the projects that the message lists',
+    happened: 'the project specified with `--project` is not declared in `plenum.yaml`',
+    mend: 'choose one of the projects listed in the message',
   },
   'embedded-not-running': {
-    happened:
-      'this environment uses the embedded server, which is not running, so that no secret can be read or written',
-    mend: 'start the server with `plenum up`, in another terminal or with `--detach`; or choose another environment with `-e`',
+    happened: 'the embedded server for this environment is not running, so secrets cannot be read or written',
+    mend: 'run `plenum up` in another terminal or with `--detach`, or choose another environment with `-e`',
   },
   'stores-unreadable': {
     happened:
-      '`.plenum/stores.json`, which records the store of each environment, is damaged or was written by a later version of Plenum',
+      "`.plenum/stores.json`, which records each environment's store, is damaged or was written by a newer version of Plenum",
     mend: 'restore the file from a backup, or use the version of Plenum that wrote it',
   },
   'environment-auth': {
-    happened: '`auth` of this environment refers to a variable that is not set, or to a file that cannot be read',
-    mend: 'set the variable or correct the file; or run `plenum login`',
+    happened:
+      "the environment's `auth` setting refers to an environment variable that is not set, or to a file that cannot be read",
+    mend: 'set the environment variable, fix the file, or run `plenum login`',
   },
   'token-missing': {
     happened: 'Plenum has no token for this Vault',
     mend: 'run `plenum login`, set `VAULT_TOKEN`, or declare `auth` for the environment',
   },
   'login-refused': {
-    happened: 'Vault or the identity provider refused the login, or the login could not be completed',
-    mend: 'check the name, password and environment; five failed attempts lock a name for 15 minutes. See [people.md](people.md#log-in)',
+    happened: 'Vault or the identity provider rejected the login, or the login could not be completed',
+    mend: 'check the username, password and environment. Five failed attempts lock the user out for 15 minutes (see [people.md](people.md#log-in))',
   },
   'own-login': {
-    happened: 'this machine has no credential folder for the project, so `exec` or `env` uses your own login',
-    mend: 'nothing, on your own computer; give a deployed service its [credential folder](services.md)',
+    happened:
+      'this machine has no credential folder for the project, so `plenum exec` or `plenum env` uses your personal login',
+    mend: 'no action is needed on your own computer. For a deployed service, set up its [credential folder](services.md)',
   },
   'login-expired': {
     happened: 'your login has expired or was revoked',
     mend: 'run `plenum login`',
   },
   'invite-unusable': {
-    happened: 'the invite link has expired, was used or replaced, or is for another Vault',
-    mend: 'ask the operator to run `plenum people link NAME`',
+    happened: 'the invite link has expired, was already used or replaced, or is for a different Vault',
+    mend: "ask the hub's operator for a new link (`plenum people link NAME`)",
   },
   'login-not-revoked': {
     happened: 'the login was removed from this machine, but Vault did not revoke its token',
-    mend: 'wait until it expires, or ask the operator to run `plenum people link NAME`, which ends your sessions',
+    mend: "wait for the token to expire, or ask the hub's operator to run `plenum people link NAME`, which revokes your sessions",
   },
   'operator-credentials-missing': {
     happened:
-      'the configuration folder does not have the credentials with which Plenum administers this embedded store',
-    mend: 'run `plenum down`, then `plenum up`, which issues new credentials; or give a token with `VAULT_TOKEN`',
+      'the operator credentials that Plenum uses to administer this embedded store are missing from the configuration folder',
+    mend: 'run `plenum down`, then `plenum up` to issue new credentials. Alternatively, set `VAULT_TOKEN`',
   },
   'credentials-missing': {
-    happened: 'the credentials of a role are not on this machine',
-    mend: 'run `plenum up -e <environment>`, which issues new ones; if `VAULT_ADDR` points to another server than the embedded one, unset it',
+    happened: "a role's credentials were not found on this machine",
+    mend: 'run `plenum up -e <environment>` to issue new credentials. If `VAULT_ADDR` points to a server other than the embedded server, unset it',
   },
   'platform-token-missing': {
     happened:
-      'a role logs in with a token of its platform, such as that of a pod, and this machine does not have the file with that token',
+      "a role logs in with a token from its platform, such as a pod's service account token, but the token file does not exist on this machine",
     mend: 'run the command where Airflow runs, for example in a pod with its service account',
   },
   'role-missing': {
-    happened: 'Plenum has to issue credentials for a role that does not exist in Vault',
-    mend: 'run `plenum apply`, which creates the role; if it does not, `plenum plan` says why',
+    happened: 'Plenum needs to issue credentials for a role that does not exist in Vault',
+    mend: 'run `plenum apply` to create the role. If the role is still missing, run `plenum plan` to see why',
   },
   'apply-unconfirmed': {
-    happened:
-      'there are changes to make, but no terminal on which Plenum could ask you to confirm them; nothing was changed',
-    mend: 'look at the changes with `plenum plan`, then add `--yes`',
+    happened: 'the changes require confirmation, but Plenum is not running in a terminal. Nothing was changed',
+    mend: 'review the changes with `plenum plan`, then pass `--yes`',
   },
   interrupted: {
-    happened: 'the command was ended by Ctrl-C, by a signal, or by you at a question',
-    mend: 'run it again: it continues where it stopped',
+    happened: 'the command was interrupted by Ctrl-C or a signal, or was cancelled at a prompt',
+    mend: 'run the command again to continue where it stopped',
   },
   'server-storage': {
-    happened: '`plenum server` was given no place for its store, or more than one',
-    mend: 'give exactly one of `--data`, `storage` in the configuration, and `--dev`',
+    happened: '`plenum server` was started with no storage location, or with more than one',
+    mend: 'specify exactly one of `--data`, `--dev`, or `storage` in the configuration file',
   },
   'server-dev-tls': {
     happened:
-      'the folder in which `plenum server --dev-tls` writes its certificate already has such files, which are not overwritten',
-    mend: 'remove the files, or name another folder with `--dev-tls-cert-dir`',
+      'the output folder for `plenum server --dev-tls` already contains certificate files, and Plenum does not overwrite them',
+    mend: 'delete the existing files, or choose another folder with `--dev-tls-cert-dir`',
   },
   'server-listeners': {
-    happened: '`plenum server` was given its address twice, or an address that it cannot read',
-    mend: 'give the address once, as `HOST:PORT`, in the configuration or as an option',
+    happened: 'the listen address of `plenum server` is invalid, or was specified twice',
+    mend: 'specify the address once, as `HOST:PORT`, either in the configuration file or as an option',
   },
   'server-pid-file': {
     happened: 'the folder for `pid_file` does not exist',
-    mend: 'create the folder for the user that the server runs as, or name another file',
+    mend: 'create the folder and make it writable by the user that the server runs as, or choose another path',
   },
   'server-config': {
-    happened:
-      'the configuration of `plenum server` cannot be parsed, or has a key that this server does not know; the server does not start',
-    mend: 'correct the file at the line and column that the message names; [server.md](server.md) has an example',
+    happened: '`plenum server` cannot start, because its configuration file has a syntax error or an unsupported key',
+    mend: 'fix the file at the line and column in the message. See [server.md](server.md) for an example',
   },
   'up-detached-failed': {
-    happened: 'the background process ended before the server was ready',
-    mend: 'read the reason in `.plenum/server.log`, correct it, and run `plenum up` again',
+    happened: 'the background process exited before the server was ready',
+    mend: 'find the cause in `.plenum/server.log`, fix it, and run `plenum up` again',
   },
   'down-timeout': {
     happened: 'the server did not stop within 15 s',
-    mend: 'look for the reason in `.plenum/server.log`; you may end the server with `kill -9`, which loses no acknowledged write',
+    mend: 'check `.plenum/server.log` for the cause. You can stop the server with `kill -9` without losing any acknowledged writes',
   },
   'python-not-started': {
-    happened: 'the Python interpreter that `verify --airflow` names cannot be started',
-    mend: 'name the one that Airflow runs with, for example `--airflow ~/airflow/venv/bin/python`',
+    happened: 'the Python interpreter passed to `plenum verify --airflow` cannot be started',
+    mend: 'pass the interpreter that Airflow runs with, for example `--airflow ~/airflow/venv/bin/python`',
   },
   'python-backend-broken': {
     happened:
-      'the Airflow of `verify --airflow` cannot create its secrets backend, and would read nothing from Vault; the message names the setting with the keyword arguments of the backend',
-    mend: 'name the Python interpreter that has Airflow and the hashicorp provider; correct the setting, which has to be a JSON object',
+      "the Airflow installation passed to `plenum verify --airflow` cannot create its secrets backend, so it would not read anything from Vault. The message shows which setting provides the backend's keyword arguments",
+    mend: 'pass a Python interpreter that has Airflow and the HashiCorp provider installed, and make sure that the setting in the message is a valid JSON object',
   },
   'file-not-regular': {
-    happened: 'a pipe or device is in the place of a file that Plenum wrote',
-    mend: 'remove it, or restore the file',
+    happened: 'a file that Plenum wrote has been replaced by a pipe or device',
+    mend: 'delete the pipe or device, or restore the file',
   },
   'file-too-large': {
-    happened: 'a file is larger than the limit for its kind, so it was not read',
-    mend: 'check that it is the right file; if it is damaged, restore it',
+    happened: 'a file exceeds the size limit for its type, so Plenum did not read it',
+    mend: 'check that you specified the right file. If the file is damaged, restore it',
   },
   'file-unwritable': {
-    happened: 'Plenum cannot write a file in `.plenum` or in the configuration folder, or the `pid_file`',
-    mend: 'free space on the disk, or give yourself the right to write to the folder',
+    happened: 'Plenum cannot write the `pid_file`, or a file in `.plenum` or the configuration folder',
+    mend: 'free up disk space, or make sure that you have permission to write to the folder',
   },
   system: {
-    happened: 'the operating system refused access to a file, a folder or a socket',
-    mend: 'check the path in the message: its owner, its permissions, and the free space of its disk',
+    happened: 'the operating system denied access to a file, folder or socket',
+    mend: 'check the owner, permissions and free disk space of the path in the message',
   },
   internal: {
-    happened: 'Plenum has a bug; as the answer of a server: a request failed, and clients are not told why',
-    mend: 'report the bug with the output of `--debug`; for a request, read the reason in the log of the server',
-    hint: 'this is a bug in plenum: please report it, with the output of --debug',
+    happened:
+      'Plenum encountered a bug. If a server returns this code, a request failed and the reason is withheld from the client',
+    mend: "report the bug and include the output of `--debug`. For a failed request, check the server's log for the reason",
+    hint: 'this is a bug in Plenum: please report it and include the output of --debug',
   },
 }

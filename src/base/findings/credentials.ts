@@ -1,36 +1,38 @@
-/** The codes of `plenum credentials`, and of the warnings about what ends soon. */
+/** Error codes for `plenum credentials` and for expiry warnings. */
 export const CREDENTIALS = {
   'credentials-ending': {
-    happened: 'a secret-id or certificate ends soon or has ended, or the token may not replace it',
-    mend: 'run `plenum credentials renew` or `plenum cluster renew`, if need be after `plenum login --admin`',
+    happened: 'a secret ID or certificate has expired or expires soon, or the token is not allowed to replace it',
+    mend: 'run `plenum credentials renew` or `plenum cluster renew`. You may need to run `plenum login --admin` first',
   },
   'credentials-replaced': {
-    happened: 'a warning: a replaced secret-id still works, because nothing proves that its readers have the new one',
-    mend: 'restart them with the new one, then run `plenum credentials retire ROLE`',
+    happened:
+      'warning: a replaced secret ID is still valid, because Plenum cannot confirm that all clients have switched to the new one',
+    mend: 'restart the clients with the new secret ID, then run `plenum credentials retire ROLE`',
   },
   'settings-changed-for-service': {
     happened:
-      'a warning: the secret ID or another setting has changed since the file for a managed service was written',
-    mend: 'run `plenum airflow config astro`, `mwaa` or `composer` again, and load the file with the commands that it prints',
+      'warning: the secret ID or another setting has changed since the settings file for a managed Airflow service was generated',
+    mend: 'run `plenum airflow config astro`, `mwaa` or `composer` again, then load the new file with the printed commands',
   },
   'credentials-remaining': {
-    happened: 'a warning: the role has other secret IDs, which this machine did not replace, and they still work',
-    mend: 'if nobody should have one, run `plenum credentials retire --accessor ACCESSOR`',
+    happened: 'warning: the role has other secret IDs that were not replaced from this machine and are still valid',
+    mend: 'revoke each secret ID that is no longer needed with `plenum credentials retire --accessor ACCESSOR`',
   },
   'credentials-locked': {
-    happened: 'Vault refuses every login of a role for a while, after several with a wrong or retired secret ID',
-    mend: 'restart what uses the old one, and [unlock the role](credentials.md#lockout)',
+    happened: 'Vault has temporarily locked a role after several logins with a wrong or retired secret ID',
+    mend: 'restart the clients that still use the old secret ID, then [unlock the role](credentials.md#lockout)',
   },
   'credentials-lockout-on': {
-    happened: 'a warning: Plenum enabled AppRole, but could not turn its lockout off',
-    mend: 'have an administrator [turn it off](credentials.md#lockout)',
+    happened: 'warning: Plenum enabled the AppRole auth method, but could not disable its lockout after failed logins',
+    mend: 'ask a Vault administrator to [disable the lockout](credentials.md#lockout)',
   },
   'credentials-unknown': {
-    happened: 'no secret ID of this hub has this accessor, issuer or machine; it may be retired already',
-    mend: '`plenum credentials` lists them',
+    happened:
+      "none of the hub's secret IDs matches the specified accessor, issuer or machine. The secret ID may already be retired",
+    mend: 'run `plenum credentials` to list the secret IDs',
   },
   'credentials-record': {
-    happened: "`issued.json` in a role's folder is damaged, or of a newer Plenum",
-    mend: 'delete it; the secret-ids that it names as replaced then count as issued elsewhere',
+    happened: "`issued.json` in a role's credential folder is damaged, or was written by a newer version of Plenum",
+    mend: 'delete the file. Any replaced secret IDs that it listed are then treated as issued on another machine',
   },
 }

@@ -1,56 +1,57 @@
-/** What `plenum doctor` finds in DAG code. */
+/** Error codes for problems that `plenum doctor` finds in DAG code. */
 export const DAG_CODE = {
   'secret-stored-in-dag-record': {
     happened:
-      'a secret that is read at parse time goes into a templated argument, so it lies in clear in the table `serialized_dag`',
-    mend: 'write `{{ var.value.KEY }}` or `{{ conn.ID.password }}` there, or give a pod a Kubernetes `Secret`; then replace the secret',
+      'a secret is read at parse time and passed to a templated argument, so Airflow stores it in plaintext in the `serialized_dag` table',
+    mend: 'use `{{ var.value.KEY }}` or `{{ conn.ID.password }}` in the argument, or a Kubernetes `Secret` for a pod. Then rotate the secret',
   },
   'task-returns-secret': {
-    happened: 'a task returns or pushes a secret, which then lies in clear in the table `xcom` and on the XCom page',
+    happened: 'a task returns or pushes a secret, so it appears in plaintext in the `xcom` table and on the XCom page',
     mend: 'fetch the secret in the task that uses it, and delete the stored XComs',
   },
   'secret-written-to-log': {
     happened:
-      'code prints or logs a secret; Airflow masks neither unknown keys of `extra` nor a password that is encoded in an address',
-    mend: 'delete the line, and replace the secret if old logs show it',
+      'DAG code prints or logs a secret. Airflow does not mask unrecognised keys in `extra`, or a password that is encoded in a URL',
+    mend: 'delete the line, and rotate the secret if it appears in existing logs',
   },
   'dag-replaces-connection-in-environment': {
     happened:
-      'a DAG file writes a connection, variable or secret into `os.environ`; once Vault has that id, all such DAGs use the one from Vault',
-    mend: 'name the connection in `default_args`',
+      'a DAG file writes a connection, variable or secret to `os.environ`. Once the same id exists in Vault, every DAG that does this uses the value from Vault instead of its own',
+    mend: 'specify the connection in `default_args` instead',
   },
   'dag-reads-variable-at-parse-time': {
     happened:
-      'each load of the DAG file, every 30 s by default, asks the backend for the variable; a missing key takes all DAGs of the file out of Airflow',
-    mend: 'read it in the task, or write `{{ var.value.KEY }}` in a templated argument; what shapes the DAG belongs in a file or a plain setting',
+      "the variable is fetched from the secrets backend each time the DAG file is parsed (every 30 s by default). If it is missing, all of the file's DAGs disappear from Airflow",
+    mend: "read the variable inside the task, or use `{{ var.value.KEY }}` in a templated argument. Put values that determine the DAG's structure in a file or a plain setting",
   },
   'dag-reads-connection-at-parse-time': {
     happened:
-      'each load of the DAG file asks the backend for the connection; if it is missing, all DAGs of the file are gone',
-    mend: 'read it in the task, or write `{{ conn.ID.host }}` in a templated argument',
+      "the connection is fetched from the secrets backend each time the DAG file is parsed. If it is missing, all of the file's DAGs disappear from Airflow",
+    mend: 'read the connection inside the task, or use `{{ conn.ID.host }}` in a templated argument',
   },
   'secret-variable-shown-in-clear': {
     happened:
-      'the key of a secret variable has none of the words by which Airflow masks values in logs and on the Variables page',
-    mend: 'add `_secret` to the key, or name one of its words in `[core] sensitive_var_conn_names`',
+      'Airflow does not mask a secret variable in logs or on the Variables page, because its key contains none of the words that Airflow treats as sensitive',
+    mend: 'add `_secret` to the key, or add a word from the key to `[core] sensitive_var_conn_names`',
   },
   'connection-used-but-not-defined': {
     happened:
-      "DAG code names a connection that no file of the project defines; unless it is in Airflow's database, the task fails",
-    mend: 'define the connection, or correct the id; `plenum uses ID` shows all its places',
+      "DAG code uses a connection that is not defined in any project file. The task fails unless the connection exists in Airflow's database",
+    mend: 'define the connection, or fix the id. Run `plenum uses ID` to see everywhere it is used',
   },
   'secret-read-from-environment': {
-    happened: 'DAG code reads a secret from the environment: it is not masked in logs, and changes only with a restart',
-    mend: 'read a variable or connection in the task; `plenum adopt` moves the value and edits the code where that is safe',
+    happened:
+      'DAG code reads a secret from an environment variable, so the secret is not masked in logs and changing it requires a restart',
+    mend: 'read an Airflow variable or connection inside the task instead. `plenum adopt` moves the value and updates the code where it is safe to do so',
   },
   'connection-kept-as-loose-values': {
     happened:
-      'host, user and password are single values: a task may read half of a change, each costs a request, and no hook can use them',
-    mend: 'if they belong together, make them one connection; `plenum adopt` does so where one call in a task reads them all',
+      'the host, user and password are stored as separate values instead of one connection. A task may read a mix of old and new values, each value needs its own request, and hooks cannot use them',
+    mend: 'if the values belong together, combine them into one connection. `plenum adopt` does this when a single call in a task reads all of them',
   },
   'own-secret-client': {
     happened:
-      'DAG code asks a secret store itself, with a login, cache and errors of its own; at parse time its DAGs vanish while the store is away',
-    mend: 'read a connection or variable, and let the secrets backend ask the store',
+      'DAG code queries a secret store directly, with its own login, caching and error handling. If it does so at parse time, its DAGs disappear while the store is unavailable',
+    mend: 'read an Airflow connection or variable instead, so that the secrets backend queries the store',
   },
 }

@@ -1,77 +1,77 @@
-/** What an import or a sync says about Airflow's database and its rows. */
+/** Error codes for reading and changing Airflow's database during an import or sync. */
 export const DATABASE = {
   'import-dsn': {
-    happened: 'Airflow could not use this database URL',
-    mend: 'write it as SQLAlchemy does: `postgresql://user:password@host:5432/airflow`, with the password percent-encoded',
+    happened: 'the database URL is invalid, so Airflow would not be able to use it',
+    mend: 'use the SQLAlchemy format, `postgresql://user:password@host:5432/airflow`, and percent-encode the password',
   },
   'import-airflow-cfg': {
-    happened: 'Airflow could not read a value in `airflow.cfg`, because of a `%` in it',
-    mend: 'write `%%` for every `%`, or name the database with `--dsn`',
+    happened: 'a value in `airflow.cfg` contains an unescaped `%`, so Airflow would not be able to read it',
+    mend: 'write each `%` as `%%`, or specify the database with `--dsn`',
   },
   'import-airflow-secret-setting': {
-    happened: 'Airflow reads its database URL from its secrets backend, where Plenum does not look',
-    mend: 'name the database with `--dsn`, and the Fernet keys with `--fernet-key-file`',
+    happened: 'Airflow gets its database URL from its secrets backend, and Plenum does not look it up there',
+    mend: 'specify the database with `--dsn`, and the Fernet keys with `--fernet-key-file`',
   },
   'import-command': {
-    happened: "a command that Airflow's settings name (`…_CMD`) failed, or `plenum adopt` was not allowed to run it",
-    mend: 'run the command yourself, as the user who runs Plenum, and correct what it complains about',
+    happened: 'a command in an Airflow `…_CMD` setting failed, or `plenum adopt` was not allowed to run it',
+    mend: 'run the command manually as the user that runs Plenum, and fix any errors that it reports',
   },
   'import-fernet-key': {
-    happened: 'one of the Fernet keys is not valid; the message says which',
-    mend: 'give the value of `[core] fernet_key` as it is: all keys, separated by commas',
+    happened: 'one of the Fernet keys is invalid. The message shows which one',
+    mend: 'pass the exact value of `[core] fernet_key`, with all keys separated by commas',
   },
   'import-database-host': {
-    happened: 'the host name of the database is unknown',
-    mend: 'check the URL; names of Compose services and of Kubernetes only work inside, and from outside the database has another address',
+    happened: "the database's host name cannot be resolved",
+    mend: "check the URL. Compose and Kubernetes service names resolve only inside their own network, so from outside, use the database's external address",
   },
   'import-database-refused': {
-    happened: 'no server listens at the address of the database',
-    mend: 'start the database, or correct the port; with Compose the port has to be published',
+    happened: 'the connection was refused, because no server is listening at the database address',
+    mend: 'start the database, or fix the port. With Compose, make sure that the port is published',
   },
   'import-database-timeout': {
-    happened: 'the database did not answer in time',
-    mend: 'check whether a firewall drops the requests, or a lock blocks the tables',
+    happened: 'the database did not respond in time',
+    mend: 'check whether a firewall is dropping the traffic, or the tables are locked',
   },
   'import-database-login': {
-    happened: 'the database refuses this user',
-    mend: 'correct user and password in the URL, both percent-encoded; check that the server accepts this user from this machine',
+    happened: 'the database rejected the login',
+    mend: 'check the user and password in the URL (both must be percent-encoded), and that the server allows this user to connect from this machine',
   },
   'import-database-unknown': {
-    happened: 'the database server has no database of this name',
-    mend: 'correct the name after the last `/` of the URL',
+    happened: 'the specified database does not exist on the database server',
+    mend: 'fix the database name, which follows the last `/` in the URL',
   },
   'import-database-tls': {
     happened:
-      'the TLS connection to the database failed: the URL and the server do not agree about TLS, or a certificate cannot be used',
-    mend: 'correct `sslmode` and `sslrootcert` in the URL, for MySQL `ssl_mode` and `ssl_ca`',
+      "the TLS connection to the database failed, because the URL's TLS settings do not match the server's or a certificate cannot be used",
+    mend: 'fix `sslmode` and `sslrootcert` in the URL (`ssl_mode` and `ssl_ca` for MySQL)',
   },
   'import-database-permission': {
-    happened: "this user may not read Airflow's tables, or may not change them",
-    mend: 'run the `GRANT` that the hint shows, as the owner of the tables; for SQLite run Plenum as the user that Airflow runs as',
+    happened: "the database user does not have permission to read or change Airflow's tables",
+    mend: 'run the `GRANT` statement from the hint as the owner of the tables. For SQLite, run Plenum as the same user as Airflow',
   },
   'import-database-read-only': {
-    happened: 'the database accepts no changes: it is a replica, or is set to read-only',
-    mend: 'name the primary server; for a clean-up, with `--write-dsn`',
+    happened: 'the database does not accept writes, because it is a replica or is set to read-only',
+    mend: 'connect to the primary server. For a clean-up, pass it with `--write-dsn`',
   },
   'import-database-tables': {
-    happened: "this database does not have Airflow's tables",
-    mend: "name Airflow's database, and its schema with `--schema`; `airflow db migrate` creates the tables",
+    happened: "the database does not contain Airflow's tables",
+    mend: "specify Airflow's database, and pass its schema with `--schema`. If the tables do not exist yet, run `airflow db migrate`",
   },
   'import-database-columns': {
-    happened: 'the tables lack a column that every version of Airflow has',
-    mend: 'wait until a running migration of Airflow has ended; otherwise name the right database',
+    happened: 'the tables are missing a column that exists in every version of Airflow',
+    mend: 'if an Airflow migration is running, wait for it to finish. Otherwise, check that you specified the right database',
   },
   'import-database-file': {
-    happened: 'this file is not an SQLite database, or cannot be read',
-    mend: 'correct the path, which has to be the one on this machine, not the one in a container',
+    happened: 'the database file is not an SQLite database, or cannot be read',
+    mend: "use the file's path on this machine, not its path inside a container",
   },
   'import-database-busy': {
-    happened: 'the database is busy: it has no free connection, or something has locked it',
-    mend: 'try again in a moment; with SQLite, stop the scheduler first',
+    happened: 'the database has no free connections, or is locked',
+    mend: 'try again in a moment. With SQLite, stop the Airflow scheduler first',
   },
   'import-database-python': {
     happened:
-      'to change this SQLite file, Plenum needs a `python3` with the module `sqlite3`, which respects the locks of Airflow; nothing was changed',
+      "Plenum needs `python3` with the `sqlite3` module to change an SQLite database while respecting Airflow's locks. Nothing was changed",
     mend: 'install python3, or run the command where Airflow runs',
   },
   'import-database-lost': {
@@ -80,35 +80,35 @@ export const DATABASE = {
   },
   'import-database-failed': {
     happened:
-      'the database refused for a reason that Plenum does not know; the message has the error code of the database',
-    mend: 'look for that code in the log of the database; check that its disk has free space',
+      "the database returned an error that Plenum does not recognise. The message includes the database's error code",
+    mend: "search the database's log for the error code, and check that its disk has free space",
   },
   'import-row-encrypted': {
-    happened: 'a row is encrypted, and you gave no Fernet key; the row was not imported',
-    mend: "give the value of Airflow's `[core] fernet_key` with `--fernet-key-file`",
+    happened: 'a row was not imported, because it is encrypted and no Fernet key was provided',
+    mend: "pass the value of Airflow's `[core] fernet_key` with `--fernet-key-file`",
   },
   'import-row-key-lost': {
-    happened: 'none of the Fernet keys decrypts this row, so that Airflow cannot read it either',
-    mend: 'add the old key to the list, or enter the value again in Airflow',
+    happened: 'none of the Fernet keys can decrypt a row, so Airflow cannot read it either',
+    mend: 'add the old key to the list of Fernet keys, or enter the value again in Airflow',
   },
   'import-row-extra': {
-    happened: 'the `extra` of a connection is not a JSON object, or is nested deeper than 64 levels',
-    mend: 'correct it in Airflow',
+    happened: 'the `extra` field of a connection is not a JSON object, or is nested more than 64 levels deep',
+    mend: "fix the connection's `extra` field in Airflow",
   },
   'import-row-port': {
-    happened: 'the port of a connection is not a whole number',
-    mend: 'correct it in Airflow',
+    happened: 'the port of a connection is not an integer',
+    mend: "fix the connection's port in Airflow",
   },
   'import-row-id': {
-    happened: 'a row has no id, so that nobody can use it',
-    mend: 'give it an id, or delete the row',
+    happened: 'a row has no id, so it cannot be looked up',
+    mend: 'set an id for the row, or delete it',
   },
   'import-row-empty': {
-    happened: 'a variable has no value, so that for Airflow it does not exist',
-    mend: 'give it one in Airflow, or delete it',
+    happened: 'a variable has no value, so Airflow treats it as missing',
+    mend: 'set a value for the variable in Airflow, or delete it',
   },
   'import-row-bytes': {
-    happened: 'a column has bytes that are not text',
+    happened: 'a column contains binary data instead of text',
     mend: 'enter the value again in Airflow',
   },
 }

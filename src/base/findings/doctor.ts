@@ -1,143 +1,148 @@
-/** Doctor itself, and its rules on settings and containers. */
+/** Error codes for `plenum doctor` itself, and for its rules about settings and containers. */
 export const DOCTOR = {
   'service-cannot-start': {
     happened: '`docker compose up` fails, because a build context, Dockerfile or `env_file` is missing',
-    hint: 'create the file, or correct its path in the compose file',
+    hint: 'create the missing file, or fix its path in the compose file',
   },
   'airflow-does-not-read-vault': {
-    happened: 'the project has a plenum.yaml, but none of its files connects Airflow to Vault',
-    hint: 'if Airflow gets its settings elsewhere, as after `--wired`, begin plenum.yaml with `# plenum: ignore airflow-does-not-read-vault -- REASON`. Otherwise `plenum adopt` connects it; until then, keep the values where they are',
+    happened: 'the project has a plenum.yaml, but none of its files configures Airflow to read from Vault',
+    hint: 'run `plenum adopt` to connect Airflow to Vault, and leave the values where they are until then. If Airflow is configured elsewhere (for example, after `--wired`), add `# plenum: ignore airflow-does-not-read-vault -- REASON` at the top of plenum.yaml',
   },
   'settings-lost-to-quoting': {
     happened:
-      'the settings of the secrets backend are no JSON when they reach Airflow, which then does not start or ignores all of them',
-    hint: 'write them as JSON on one line: in single quotes, except in airflow.cfg',
+      'the secrets backend settings are not valid JSON by the time Airflow receives them, so Airflow fails to start or ignores all of them',
+    hint: 'write the settings as JSON on one line, wrapped in single quotes (no quotes in airflow.cfg)',
   },
   'backend-class-not-loadable': {
-    happened: 'Airflow cannot import the class of its secrets backend, so none of its commands starts',
-    hint: 'correct the name of the class, or add its provider to the requirements',
+    happened: 'Airflow cannot import the secrets backend class, so every Airflow command fails',
+    hint: 'fix the class name, or add its provider package to the requirements',
   },
   'vault-login-settings-refused': {
-    happened: 'VaultBackend refuses its settings: Airflow fails at its start, or at the first look-up',
-    hint: 'add or correct the setting; `plenum airflow config` prints settings that work',
+    happened: 'VaultBackend rejects its settings, so Airflow fails at startup or on the first lookup',
+    hint: 'add or fix the setting; run `plenum airflow config` to print working settings',
   },
   'backend-setting-without-effect': {
-    happened: 'a setting of the secrets backend does nothing, and Airflow does not say so',
-    hint: 'set `backend` and `backend_kwargs` of `[secrets]` in one place, for all processes of Airflow',
+    happened: 'a secrets backend setting has no effect, and Airflow ignores it without a warning',
+    hint: 'set `[secrets] backend` and `backend_kwargs` in the same place, for all Airflow processes',
   },
   'settings-ignored-by-service': {
-    happened: 'Astro, Amazon MWAA or Cloud Composer refuses a setting, or uses its own value',
-    hint: 'remove it; `plenum airflow config astro`, `mwaa` or `composer` writes the settings of the secrets backend',
+    happened: 'Astro, Amazon MWAA or Cloud Composer rejects a setting, or overrides it with its own value',
+    hint: 'remove the setting; run `plenum airflow config astro`, `mwaa` or `composer` to generate the secrets backend settings',
   },
   'service-loses-common-environment': {
-    happened: 'one service of Airflow lacks settings that the others have, so it finds other secrets or none',
-    hint: 'merge the common environment into that of the service (`<<: *anchor`); in a chart use the top-level `env`',
+    happened:
+      'one Airflow service is missing settings that the other services have, so it reads different secrets or none at all',
+    hint: "merge the common environment into the service's environment (`<<: *anchor`); in a Helm chart, use the top-level `env`",
   },
   'vault-secret-not-where-airflow-reads': {
     happened:
-      'a secret is in Vault, but at a path or with fields that Airflow does not read: it says that the id is not defined',
-    hint: 'write it as the message says, or let `plenum adopt` write it',
+      'a secret exists in Vault, but not at the path or with the fields that Airflow expects, so Airflow reports that the id is not defined',
+    hint: 'write the secret as the message describes, or run `plenum adopt` to write it',
   },
   'vault-health-check-cannot-pass': {
-    happened: 'the health check speaks TLS to a Vault without it, so the services that wait for Vault never start',
-    hint: 'set `VAULT_ADDR=http://127.0.0.1:8200` in the environment of the service',
+    happened: 'the health check uses TLS but Vault does not, so services that wait for Vault never start',
+    hint: "set `VAULT_ADDR=http://127.0.0.1:8200` in the Vault service's environment",
   },
   'cryptography-too-new-for-airflow-2': {
-    happened: 'Airflow 2 gets cryptography 51 or newer; with that and a Fernet key it finds no connection',
-    hint: 'install with the constraint file of the release, or require `cryptography<51`; do so before you set a Fernet key',
+    happened:
+      'Airflow 2 is installed with cryptography 51 or newer. With that version, Airflow cannot find any connections once a Fernet key is set',
+    hint: "before you set a Fernet key, install Airflow with its release's constraints file, or pin `cryptography<51`",
   },
   'fernet-key-empty': {
-    happened: 'without a Fernet key, passwords and variables lie in clear in the database of Airflow',
-    hint: 'keep one key in the untracked `.env`, and refer to it with `${AIRFLOW_FERNET_KEY:?}`; older rows stay in clear until they are saved again',
+    happened: "no Fernet key is set, so passwords and variables are stored in plaintext in Airflow's database",
+    hint: 'store a Fernet key in the untracked `.env` file and refer to it with `${AIRFLOW_FERNET_KEY:?}`; existing rows stay in plaintext until they are saved again',
   },
   'option-hidden-by-chart': {
     happened:
-      'plenum.yaml keeps an option of Airflow in Vault, but the official chart sets its variable, which Airflow prefers',
-    hint: 'make sure that Vault has the value that the cluster uses, then set the variable to false below `enableBuiltInSecretEnvVars`',
+      'plenum.yaml stores an Airflow option in Vault, but the official Helm chart sets the same option as an environment variable, which takes precedence',
+    hint: 'make sure that Vault has the value that the cluster currently uses, then set the variable to false under `enableBuiltInSecretEnvVars`',
   },
   'encryption-key-in-repository': {
-    happened: 'whoever has the repository can decrypt a copy of the database, or sign in as anybody',
-    hint: 'move the key to an untracked file and replace it; for a Fernet key set `new,old`, run `airflow rotate-fernet-key`, then set `new` alone',
+    happened:
+      "an encryption or signing key is in the repository, so anyone with access to the repository can decrypt a copy of Airflow's database or sign in as any user",
+    hint: 'move the key to an untracked file and rotate it; for a Fernet key, set the value to `new,old`, run `airflow rotate-fernet-key`, then set it to `new`',
   },
   'vault-credential-in-settings': {
-    happened: 'the credential with which Airflow logs in to Vault is in the repository and in `docker inspect`',
-    hint: 'revoke it, and give Airflow its settings from a file (`plenum airflow config`, which has formats for managed services too), or a Kubernetes or JWT login',
+    happened: "Airflow's Vault credential is exposed in the repository and in the output of `docker inspect`",
+    hint: 'revoke the credential, then use a Kubernetes or JWT login, or load the settings from a file generated by `plenum airflow config` (which also supports managed services)',
   },
   'connection-password-in-repository': {
-    happened: 'everybody with the repository or its history has this password',
-    hint: 'move it to Vault (`plenum adopt`), and change it in the system that it opens',
+    happened: 'a password is in the repository, so anyone with access to the repository or its history can read it',
+    hint: 'move the password to Vault with `plenum adopt`, then change it in the system that it gives access to',
   },
   'vault-dev-server': {
-    happened: 'a dev server of Vault loses all secrets at a restart, and its root token is known',
-    hint: 'run a server with storage: `plenum adopt` replaces the service, and `plenum up` starts one',
+    happened: 'Vault runs in dev mode, so it loses all secrets on restart and its root token is known',
+    hint: 'use a server with persistent storage: run `plenum adopt` to replace the service, and `plenum up` to start the server',
   },
   'database-open-with-default-password': {
-    happened: 'whoever reaches the machine can read the tables of this database',
-    hint: 'publish no port, or put `127.0.0.1:` before it',
+    happened:
+      'the database is exposed on all network interfaces and its password is in the compose file, so anyone who can reach the machine can read its tables',
+    hint: 'do not publish the port, or prefix it with `127.0.0.1:`',
   },
   'settings-page-shows-secrets': {
-    happened: 'the web pages of Airflow show passwords to everybody who may open them',
-    hint: 'set `expose_config` to `non-sensitive-only`, and leave `hide_sensitive_var_conn_fields` on',
+    happened: "Airflow's web UI shows passwords to every user who can open the affected pages",
+    hint: 'set `expose_config` to `non-sensitive-only`, and keep `hide_sensitive_var_conn_fields` enabled',
   },
   'vault-open-without-tls': {
-    happened: 'tokens and secrets cross the network in clear',
-    hint: 'switch TLS on, or put `127.0.0.1:` before the port',
+    happened: 'Vault is exposed or accessed without TLS, so tokens and secrets cross the network in plaintext',
+    hint: 'enable TLS, or prefix the port with `127.0.0.1:`',
   },
   'connection-defined-twice': {
     happened:
-      'one id is defined in several places: a change in the lower one does nothing, and its old value comes back when Vault fails',
-    hint: 'keep the one in Vault; `plenum adopt` compares the values and removes the others',
+      'the same id is defined in several places. Changes to the lower-priority definition have no effect, and Airflow falls back to its outdated value if the Vault lookup fails',
+    hint: 'keep only the definition in Vault; `plenum adopt` compares the values and removes the other definitions',
   },
   'empty-entry-hides-variable': {
-    happened: 'an empty entry of the environment hides the variable in the database',
-    hint: 'remove the entry; in a compose file write the name alone, which is left out when it is not set',
+    happened: 'an empty environment variable overrides the Airflow variable in the database',
+    hint: 'remove the environment variable, or in a compose file list only its name, so that it is omitted when unset',
   },
   'password-changed-by-dollar': {
-    happened: 'a `$` in a password is taken for a variable, so another password arrives',
-    hint: 'write `$$` in a compose file, and single quotes around the value in an environment file',
+    happened: 'a `$` in a password is expanded as a variable, so the service receives a different password',
+    hint: 'in a compose file, write `$` as `$$`; in an env file, wrap the value in single quotes',
   },
   'container-has-docker-socket': {
-    happened: 'whoever runs code in this container, such as any DAG, is root on the host',
-    hint: 'remove the mount; start containers through a proxy that limits the requests, or on another host',
+    happened:
+      'the container mounts the Docker socket, so any code that runs in it, including any DAG, has root access to the host',
+    hint: 'remove the mount, and start containers through a proxy that restricts requests, or on another host',
   },
   'container-has-privileges': {
-    happened: 'a container has more rights over the host than Docker gives by default',
-    hint: 'remove `privileged` and `cap_add`, or silence this with the reason',
+    happened: 'a container has more privileges on the host than Docker grants by default',
+    hint: 'remove `privileged` and `cap_add`, or suppress this finding with a comment that gives the reason',
   },
   'container-mounts-credentials': {
-    happened: 'a container can read all credentials in a folder of the host',
-    hint: 'keep the one credential that is needed as a connection, or mount its file alone',
+    happened: 'a container mounts a folder of credentials from the host, and can read all of them',
+    hint: 'store the credential that you need as a connection, or mount only its file',
   },
   'container-secret-in-build-argument': {
-    happened: 'everybody with the image reads this secret in `docker history`',
-    hint: 'pass it as a build secret: `RUN --mount=type=secret`',
+    happened: 'a secret is passed as a build argument, so anyone with the image can read it in `docker history`',
+    hint: 'use a build secret instead: `RUN --mount=type=secret`',
   },
   'container-runs-as-root': {
-    happened: 'a container runs as root, and so does all code in it',
-    hint: 'end the Dockerfile with `USER airflow`, or give the service another `user`',
+    happened: 'a container runs as root, so all code in it has root privileges',
+    hint: 'end the Dockerfile with `USER airflow`, or set a non-root `user` for the service',
   },
   'container-image-without-version': {
-    happened: 'the next pull may bring another release of this image',
-    hint: 'name a version or a digest',
+    happened: 'an image is not pinned to a version, so the next pull may fetch a different release',
+    hint: 'pin the image to a version or digest',
   },
   'doctor-not-read': {
-    happened: 'a file or folder was not examined, or only in part; everything else was',
-    hint: 'mend what the message names, or leave it out with `--exclude`',
+    happened: 'a file or folder was skipped or only partly checked. All other files were checked',
+    hint: 'fix the problem in the message, or skip the path with `--exclude`',
   },
   'doctor-not-asked': {
-    happened: 'Vault, the database or another tool gave no answer, so the report lacks its findings',
-    hint: 'remove the cause that the message names; `--no-tools` leaves the other tools out',
+    happened: 'Vault, the database or an external tool did not respond, so its findings are missing from the report',
+    hint: 'fix the problem in the message, or pass `--no-tools` to skip external tools',
   },
   'doctor-no-reason': {
-    happened: 'a comment that is to silence a finding gives no reason, so it does not count',
-    hint: 'write `# plenum: ignore CODE -- the reason`',
+    happened: 'a comment that suppresses a finding has no reason, so it is ignored',
+    hint: 'add a reason to the comment: `# plenum: ignore CODE -- the reason`',
   },
   'doctor-no-airflow': {
-    happened: 'the path is no folder, or no file in it belongs to an Airflow',
-    hint: 'name the folder of the project, with its DAGs and its compose file or Helm values',
+    happened: 'the path is not a folder, or contains no Airflow project',
+    hint: 'specify the project folder that contains the DAGs and the compose file or Helm values',
   },
   'doctor-baseline': {
-    happened: 'the baseline is missing or damaged, or a newer Plenum wrote it',
+    happened: 'the baseline file is missing, damaged, or was written by a newer version of Plenum',
     hint: 'restore the file, or delete it and run `plenum doctor --write-baseline`',
   },
 }

@@ -1,93 +1,97 @@
-/** Why a command about one entry could not show or change it. */
+/** Error codes for commands that show or change entries. */
 export const ENTRIES = {
   'entry-unknown': {
-    happened: 'the hub has no entry of this id that the token may see',
-    mend: '`plenum list` shows the ids',
+    happened: 'no entry with this id exists in the hub, or the token is not allowed to see it',
+    mend: 'run `plenum list` to see the available ids',
   },
   'entry-missing': {
-    happened: 'the entry is known, but Vault has no value for it or has deleted it',
-    mend: 'write it with `plenum apply` or `plenum add`, or bring it back with `plenum restore`',
+    happened: 'the entry is known to the hub, but its value is missing from Vault or was deleted',
+    mend: 'write the value with `plenum apply` or `plenum add`, or restore it with `plenum restore`',
   },
   'entry-exists': {
-    happened: 'the new id is taken',
-    mend: 'choose another id, or change that entry with `plenum edit`',
+    happened: 'an entry with the new id already exists',
+    mend: 'choose another id, or change the existing entry with `plenum edit`',
   },
   'checkout-outdated': {
-    happened: '`teams` in your plenum.yaml is not what was applied to Vault, so the entries are at other paths',
-    mend: "pull the latest plenum.yaml; if you changed `teams` yourself, ask the hub's operator to run `plenum apply`",
+    happened:
+      'the `teams` setting in your plenum.yaml differs from the one applied to Vault, so the entries are stored at different paths than your file expects',
+    mend: "pull the latest plenum.yaml. If you changed `teams` yourself, ask the hub's operator to run `plenum apply`",
   },
   'entry-denied': {
-    happened: 'the token may not see, read or change the entry, or the token has ended',
-    mend: "sign in again, or ask the project's owner for access",
+    happened: 'the token is not allowed to see, read or change the entry, or is no longer valid',
+    mend: "log in again, or ask the project's owner for access",
   },
   'entry-field': {
-    happened: 'the entry has no such field, or cannot have it',
-    mend: '`plenum show` lists the fields; a key of `extra` is written `extra.KEY`',
+    happened: 'the field does not exist in the entry, or is not valid for this kind of entry',
+    mend: 'run `plenum show` to list the fields. To refer to a key in `extra`, use `extra.KEY`',
   },
   'entry-value': {
-    happened: 'what was entered cannot be read, or Airflow could not use it',
-    mend: 'correct it; nothing was written',
+    happened: 'the value that you entered cannot be parsed, or Airflow would not be able to use it',
+    mend: 'fix the value and try again. Nothing was written',
   },
   'value-whitespace': {
-    happened: 'the value that you entered ends with whitespace, which is stored with it',
-    mend: 'if that is a mistake, enter it again; only one final line break is removed',
+    happened: 'the value that you entered has trailing whitespace, which is stored as part of the value',
+    mend: 'if the whitespace is unintended, enter the value again. Plenum removes only a single trailing newline',
   },
   'entry-version': {
-    happened: 'Vault does not have this version any more, or never had it',
-    mend: '`plenum history` lists the versions',
+    happened: 'the requested version does not exist in Vault, or no longer exists',
+    mend: 'run `plenum history` to list the versions',
   },
   'entry-race': {
     happened:
-      'somebody else changed the entry or its file at the same time; their change stays, and yours was not saved',
-    mend: 'look at it with `plenum show`, and run the command again',
+      'another user changed the entry or its file at the same time. Their change was kept, and yours was not saved',
+    mend: 'review the entry with `plenum show`, then run the command again',
   },
   'entry-ambiguous': {
-    happened: 'two teams have an entry with this id, and this login may change both; nothing was changed',
-    mend: "use the web UI or the team's own login, or rename one ([teams.md](teams.md#who-owns-an-id))",
+    happened:
+      'two teams each have an entry with this id, and your login can change both, so the id is ambiguous. Nothing was changed',
+    mend: "use the web UI or the team's own login, or rename one of the entries (see [teams.md](teams.md#who-owns-an-id))",
   },
   'entry-decided-elsewhere': {
     happened:
-      "the process environment, a file of its own, another entry, another hub or Airflow's database decides this",
-    mend: 'change it there',
+      "the change cannot be made with this command, because the value comes from an environment variable, a separate file, another entry, another hub or Airflow's database",
+    mend: 'make the change at the source of the value',
   },
   'entry-no-env-file': {
-    happened: 'the value would have to go into a sample, or a secret into a file that git tracks',
-    mend: 'name a file that git ignores first in `env_files`',
+    happened:
+      'there is no suitable env file for the value: Plenum does not write values to a sample file, or secrets to a file that git tracks',
+    mend: 'add a git-ignored file as the first item in `env_files`',
   },
   'entry-not-editable': {
-    happened: 'the file cannot be changed at this place alone, for example because of a YAML anchor',
-    mend: 'edit the file, and run `plenum apply`',
+    happened:
+      'Plenum cannot edit this part of the file without affecting other parts, for example because of a YAML anchor',
+    mend: 'edit the file manually, then run `plenum apply`',
   },
   'entry-in-use': {
-    happened: 'other entries copy a value from the entry, or Airflow reads an option from it',
-    mend: 'change their `vault` references or `airflow.options` first',
+    happened: 'the entry is in use: other entries copy a value from it, or Airflow reads an option from it',
+    mend: 'first update the `vault` references or `airflow.options` that point to the entry',
   },
   'entry-unfinished': {
-    happened: 'the change is saved, but a mark, a copy or the catalog is not up to date',
+    happened: "the change was saved, but Plenum's metadata, a copy of the entry or the catalog was not updated",
     mend: 'run `plenum apply`',
   },
   'entry-history-lost': {
     happened:
-      'an entry was copied or moved without some of its older versions or settings, usually because the token may not write `max_versions`, `cas_required` or `delete_version_after`',
-    mend: 'the value has arrived. Set the settings with `vault kv metadata put`. Older versions are still at the source, where a move has soft-deleted them. Use the `operator` role for such entries',
+      'an entry was copied or moved without some of its older versions or settings, usually because the token is not allowed to set `max_versions`, `cas_required` or `delete_version_after`',
+    mend: 'the current value was transferred. Apply the missing settings with `vault kv metadata put`. Older versions remain at the original path (soft-deleted after a move). To avoid this, use the `operator` role for such entries',
   },
   'export-incomplete': {
     happened:
-      '`plenum export` left out an entry that this login may not read, that Vault lacks, that Airflow cannot read, or that the format cannot represent; the other entries were exported',
-    mend: 'follow the advice for each entry, or narrow the export with ids or `--project`',
+      '`plenum export` skipped an entry, because your login cannot read it, it is missing from Vault, Airflow cannot parse it, or the format cannot represent it. All other entries were exported',
+    mend: 'follow the hint for each skipped entry, or limit the export to specific ids or a `--project`',
   },
   'export-partial-view': {
     happened:
-      'this login may not see all of a folder that projects share, so `plenum export --project` may have missed entries that plenum.yaml does not declare',
-    mend: 'name their ids, or export with a login for the whole hub',
+      'your login cannot see everything in a Vault folder that several projects share, so `plenum export --project` may have missed entries that are not declared in plenum.yaml',
+    mend: 'pass the ids of the missing entries, or export with a login that has access to the whole hub',
   },
   'export-refused': {
     happened:
-      'the export would go to a terminal, an existing file, a symbolic link, or a file that git tracks or would track; nothing was written',
+      'the export destination is a terminal, an existing file, a symbolic link, or a file that git tracks or does not ignore. Nothing was written',
     mend: 'choose another destination, or pass `--reveal`, `--overwrite` or `--allow-tracked`',
   },
   'entry-editor': {
-    happened: 'the editor could not be started, or ended with an error',
+    happened: 'the editor could not be started, or exited with an error',
     mend: 'set `VISUAL` or `EDITOR` to a command that waits until the file is closed',
   },
 }

@@ -1,17 +1,18 @@
-/** Promoting entries, and comparing environments. */
+/** Error codes for promoting entries and comparing environments. */
 export const ENVIRONMENTS = {
   'environment-token-unclear': {
     happened:
-      'the command works on several Vaults, and `VAULT_TOKEN` or `~/.vault-token` may belong to another one; it was not sent',
-    mend: "name the token's server in `VAULT_ADDR`, and give the other environments an `auth` ([environments.md](environments.md#tokens))",
+      'the command uses several Vaults, and Plenum cannot tell which one the token in `VAULT_TOKEN` or `~/.vault-token` belongs to, so the token was not sent',
+    mend: "set `VAULT_ADDR` to the token's server, and configure `auth` for the other environments (see [environments.md](environments.md#tokens))",
   },
   'promotion-held': {
     happened:
-      'some entries were left alone: the target has a value of its own, or lacks something that its declaration needs',
-    mend: 'add `--overwrite`, override the field in the target, or provide what the plan names',
+      'some entries were not promoted, because the target environment has its own value or is missing something that their declarations need',
+    mend: 'pass `--overwrite`, override the field in the target environment, or provide what the plan reports as missing',
   },
   'promotion-unfinished': {
-    happened: 'not every entry was written and read back; one that was cut off may have an older version as its newest',
-    mend: 'remove the cause that the message names, and run the same command again',
+    happened:
+      'some entries were not written and verified. If an entry was interrupted midway, its latest version in the target environment may be an old value',
+    mend: 'fix the problem in the message, then run the same command again',
   },
 }

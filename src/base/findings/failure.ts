@@ -1,7 +1,7 @@
 /**
- * Turns every error into messages that say what to do next, and an exit status: 1 if the command failed or found a
- * problem, 2 if it was called wrongly. Plenum's own errors have a stable `code` in kebab-case. Any other error is a
- * bug, and its message says so, unless it comes from the operating system.
+ * Converts any error into messages with hints and an exit status: 1 if the command failed or found a problem, 2 for a
+ * usage error. Plenum's own errors have a stable kebab-case `code`. Any other error is reported as a bug, unless it
+ * comes from the operating system.
  */
 import { explain, type FilePlace, type FindingCode } from './index.ts'
 import { CodedError, type CodedErrorOptions } from './coded-error.ts'
@@ -10,17 +10,17 @@ export interface Problem {
   readonly code: string
   readonly message: string
   readonly hint: string | undefined
-  /** The place in a file, if the problem is in one. The message names it too. */
+  /** The location of the problem, if it is in a file. The message also includes the location. */
   readonly at?: FilePlace | undefined
 }
 
 export interface Failure {
-  /** At least one. */
+  /** The problems to report. Never empty. */
   readonly problems: readonly Problem[]
   readonly status: 1 | 2
 }
 
-/** An error that an operation or a command raises itself, with a code from docs/errors.md. */
+/** An error that an operation or command throws deliberately, with a code from docs/errors.md. */
 export class CommandError extends CodedError<FindingCode> {
   readonly status: 1 | 2
   constructor(code: FindingCode, message: string, options: CodedErrorOptions & { readonly status?: 1 | 2 } = {}) {
@@ -29,12 +29,12 @@ export class CommandError extends CodedError<FindingCode> {
   }
 }
 
-/** The command or operation was called wrongly: exit status 2. */
+/** Creates the error for invalid usage of a command or operation, which exits with status 2. */
 export function wrongCall(message: string, hint?: string): CommandError {
   return new CommandError('call-wrong', message, { hint, status: 2 })
 }
 
-/** Several problems found at once: everything wrong with plenum.yaml, every reference that leads nowhere. */
+/** Reports several problems at once, such as all errors in plenum.yaml or all unresolved references. */
 export class ProblemsError extends Error {
   readonly problems: readonly Problem[]
   constructor(problems: readonly Problem[], cause?: unknown) {
@@ -43,18 +43,18 @@ export class ProblemsError extends Error {
   }
 }
 
-/** Hints for errors of the operating system about files. */
+/** Hints for file system errors, by error code. */
 const SYSTEM_HINTS: ReadonlyMap<string, string> = new Map([
-  ['EACCES', 'see who owns it and what its permissions allow'],
-  ['EPERM', 'see who owns it and what its permissions allow'],
+  ['EACCES', "check the path's owner and permissions"],
+  ['EPERM', "check the path's owner and permissions"],
   ['EROFS', 'the file system is read-only'],
-  ['ENOSPC', 'make room on the disk and run it again'],
-  ['ENOTDIR', 'there is a file where a folder is needed'],
-  ['EISDIR', 'there is a folder where a file is needed'],
-  ['EEXIST', 'there is a file where a folder is needed'],
+  ['ENOSPC', 'free up disk space, then run the command again'],
+  ['ENOTDIR', 'expected a folder, but found a file'],
+  ['EISDIR', 'expected a file, but found a folder'],
+  ['EEXIST', 'expected a folder, but found a file'],
 ])
 
-/** What to do about an error of the operating system. */
+/** Returns the hint for an operating system error, if there is one. */
 export function systemHint(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error ? SYSTEM_HINTS.get(String(error.code)) : undefined
 }

@@ -1,43 +1,46 @@
-/** What an import says about the files of a deployment: compose, Dockerfiles, Helm, exports, the Astro CLI. */
+/**
+ * Error codes for importing deployment files: compose files, Dockerfiles, Helm values, Airflow exports and Astro CLI
+ * settings.
+ */
 export const FILES = {
   'import-bad-line': {
-    happened: 'a line does not have the form `KEY=value`, or is not UTF-8; Plenum read all other lines',
-    mend: 'correct the line',
+    happened: 'a line is not in the form `KEY=value`, or is not valid UTF-8. All other lines were read',
+    mend: 'fix the line shown in the message',
   },
   'import-compose-variable': {
     happened:
-      'a value in a compose or env file needs a variable that is unset or empty, or contains a `${…}` that compose does not understand',
-    mend: 'set the variable in the environment or in `.env`; for a literal dollar sign write `$$`, or in an env file use single quotes',
+      'a value in a compose or env file refers to an environment variable that is unset or empty, or contains a `${…}` expression that Compose does not support',
+    mend: 'set the variable in the environment or in `.env`. For a literal dollar sign, write `$$`, or use single quotes in an env file',
   },
   'import-compose-shape': {
-    happened: 'compose would refuse a part of this compose file; Plenum read the rest',
-    mend: 'correct that part; `docker compose config` shows the same error',
+    happened: 'part of the compose file is invalid. Plenum read the rest of the file',
+    mend: 'fix the part shown in the message. `docker compose config` reports the same error',
   },
   'import-compose-file': {
     happened:
-      'a file that a compose file names cannot be read; as a warning: the file belongs to a `config`, which is not imported',
-    mend: 'make the file available and import again; if a `config` holds a secret, write it to Vault by hand',
+      'a file that the compose file refers to cannot be read. This is only a warning if the file belongs to a Compose `config`, which is not imported',
+    mend: 'make the file available and import again. If a `config` contains a secret, write the secret to Vault manually',
   },
   'import-compose-external': {
-    happened: 'a secret or config is not kept in the compose file but elsewhere, where Plenum cannot read it',
-    mend: 'write its value to Vault by hand',
+    happened: 'a Compose secret or config is stored outside the compose file, where Plenum cannot read it',
+    mend: 'write the value to Vault manually',
   },
   'import-compose-extends': {
     happened:
-      'a service extends another one that does not exist, or that extends the first one in turn; Plenum read the service without it',
-    mend: 'correct `extends`',
+      "a service's `extends` refers to a service that does not exist, or is circular. Plenum read the service without the inherited settings",
+    mend: "fix the service's `extends` setting",
   },
   'import-compose-include': {
-    happened: 'a compose file includes a file that does not exist, or that includes the first one in turn',
-    mend: 'correct the path, or name the files on the command line',
+    happened: "a compose file's `include` refers to a file that does not exist, or is circular",
+    mend: 'fix the path, or list the files on the command line',
   },
   'import-compose-documents': {
-    happened: 'a compose file has several YAML documents, of which older versions of compose only read the first',
-    mend: 'join them into one document',
+    happened: 'a compose file contains several YAML documents, and older versions of Compose read only the first',
+    mend: 'merge the YAML documents into one',
   },
   'import-compose-differs': {
-    happened: 'several services have different values for the same name',
-    mend: 'for a variable of their own programs there is nothing to do: each service keeps its value; a connection or variable of Airflow needs one value, or an id for each value',
+    happened: 'several services set the same variable to different values',
+    mend: "no action is needed for a variable that only the service's own program uses, because each service keeps its value. For an Airflow connection or variable, use the same value everywhere, or a separate id for each value",
   },
   'import-compose-command': {
     happened: 'a service runs a command that adds connections or variables to Airflow',
@@ -45,58 +48,59 @@ export const FILES = {
   },
   'import-dockerfile-value': {
     happened:
-      'the value of an `ENV` or `ARG` is only known during a build, or Plenum cannot read it; it was not imported',
-    mend: 'put a value with a dollar sign in single quotes; write a secret to Vault by hand',
+      'an `ENV` or `ARG` value was not imported, because it is known only at build time or Plenum cannot parse it',
+    mend: 'if the value contains a dollar sign, wrap it in single quotes. If it is a secret, write it to Vault manually',
   },
   'import-devcontainer-variable': {
     happened:
-      'a value in devcontainer.json is only known to the editor, or needs a variable that is not set; it was not imported',
-    mend: 'set the variable and import again, or write the value to Vault by hand',
+      'a value in devcontainer.json was not imported, because only the editor can resolve it or it refers to an environment variable that is not set',
+    mend: 'set the environment variable and import again, or write the value to Vault manually',
   },
   'import-export-shape': {
-    happened: 'the file was not exported by Airflow',
-    mend: 'give a file that `airflow connections export` or `airflow variables export` has written',
+    happened: 'the file is not an Airflow export',
+    mend: 'pass a file written by `airflow connections export` or `airflow variables export`',
   },
   'import-export-unclear': {
-    happened: 'Plenum cannot tell whether the file has connections or variables',
-    mend: 'add `--what connections` or `--what variables`',
+    happened: 'Plenum cannot tell whether the file contains connections or variables',
+    mend: 'pass `--what connections` or `--what variables`',
   },
   'import-export-null': {
     happened:
-      'a variable is null in the export, because Airflow could not decrypt it or its text is `null`; it was not imported',
-    mend: 'look at the variable in Airflow, and write it to Vault by hand',
+      'a variable was not imported, because it is null in the export. Either Airflow could not decrypt it, or its value is the string `null`',
+    mend: 'check the variable in Airflow, and write it to Vault manually',
   },
   'import-settings-shape': {
-    happened: 'the Astro CLI could not read `airflow_settings.yaml` or an entry in it; Plenum read the rest',
-    mend: 'write it in the form that the hint shows',
+    happened:
+      '`airflow_settings.yaml` or one of its entries is not in the format that the Astro CLI expects. Plenum read any valid entries',
+    mend: 'use the format shown in the hint',
   },
   'import-helm-shape': {
-    happened: 'the Helm chart could not use a part of these values; Plenum read the rest',
-    mend: 'write it in the form that the hint shows',
+    happened: 'some of the Helm values are not in the format that the chart expects. Plenum read the other values',
+    mend: 'use the format shown in the hint',
   },
   'import-helm-template': {
-    happened: 'a value contains a Helm template, which Plenum does not execute',
+    happened: 'a value contains a Helm template, and Plenum does not render templates',
     mend: 'import the output of `helm template`, or store the value with `plenum add`',
   },
   'import-helm-reference': {
-    happened: 'the value is in a Kubernetes secret or config map, not in this file',
+    happened: 'the value is stored in a Kubernetes Secret or ConfigMap, not in the imported file',
     mend: 'pipe `kubectl get secret NAME -o yaml` into `plenum import helm FILE -`',
   },
   'import-helm-base64': {
-    happened: 'a value below `data` is not base64, or its bytes are not text',
-    mend: 'encode the value as base64, or write it below `stringData`',
+    happened: 'a value under `data` is not valid base64, or decodes to binary data',
+    mend: 'encode the value as base64, or move it to `stringData`',
   },
   'import-helm-unused-key': {
     happened:
-      "no container in the input gets a Secret's key, and its name is not that of an environment variable; it was not imported",
-    mend: 'give the values or the workloads too, so that Plenum sees the variable that it fills',
+      'a key of a Kubernetes Secret was not imported, because no container in the input uses it and its name does not look like an environment variable',
+    mend: 'also pass the Helm values or workload manifests, so that Plenum can see which environment variable the key is used for',
   },
   'import-helm-replaced': {
-    happened: 'a later values file replaces or removes a value of an earlier one, which Plenum therefore did not read',
-    mend: 'remove the value from the earlier file; if you still need it, repeat it in the later one',
+    happened: 'a value in one values file was skipped, because a later values file overrides or removes it',
+    mend: 'remove the value from the earlier file. If you still need it, add it to the later file',
   },
   'import-helm-differs': {
-    happened: 'the chart values have different values for the same name in several places',
-    mend: 'if you need both, rename one of them',
+    happened: 'the Helm values set the same name to different values in different places',
+    mend: 'if you need both values, rename one of them',
   },
 }

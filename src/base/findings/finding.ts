@@ -1,27 +1,30 @@
 import type { FindingCode } from './catalogue.ts'
 
-/** Where in a file something is wrong, counted from 1. */
+/** A position in a file. Lines and columns start at 1. */
 export interface FilePlace {
-  /** Absolute, or relative to the folder that the workflow checked out. */
+  /** An absolute path, or a path relative to the CI workflow's checkout folder. */
   readonly file: string
   readonly line: number
   readonly column: number
 }
 
-/** One thing that is wrong, or worth knowing. It never holds a secret value. */
+/** An error or warning to report to the user. It never contains a secret value. */
 export interface Finding {
-  /** Never changes. `explain` returns what it means. */
+  /** A stable code. Pass it to `explain` to get its documentation. */
   readonly code: FindingCode
-  /** An error makes the command exit with 1. The command still does everything else that it can. */
+  /** An error makes the command exit with status 1, but the command still completes as much of its work as it can. */
   readonly severity: 'error' | 'warning'
-  /** For people: `.env:12`, `docker-compose.yml:14:7`, `connection row 17`. Paths as the caller gave them. */
+  /**
+   * A human-readable location, such as `.env:12`, `docker-compose.yml:14:7` or `connection row 17`. Paths appear as the
+   * caller passed them.
+   */
   readonly where: string
-  /** The same place for programs, if it is in one of the hub's own files. */
+  /** The machine-readable location, if the finding is in one of the hub's own files. */
   readonly at?: FilePlace | undefined
-  /** The id or name of what it is about, where there is one. */
+  /** The id or name of the affected item, if there is one. */
   readonly id: string | undefined
-  /** What happened, in this case. */
+  /** The message for this specific finding. */
   readonly text: string
-  /** How to mend it, in this case. */
+  /** How to fix this specific finding. */
   readonly hint: string | undefined
 }

@@ -1,8 +1,7 @@
 /**
- * Writes a finding in the form that GitHub Actions reads from the output of a workflow. GitHub then shows it at its
- * line in the change under review. Pure.
+ * Formats a finding as a GitHub Actions annotation, which GitHub shows on the affected line of the pull request. Pure.
  *
- * Invariant: everything is escaped, so that no text can end the line and begin a workflow command of its own.
+ * Invariant: all values are escaped, so they cannot end the line and inject another workflow command.
  */
 import type { FilePlace } from './finding.ts'
 

@@ -1,202 +1,206 @@
-/** What is wrong with plenum.yaml. */
+/** Error codes for validating plenum.yaml. */
 export const HUB = {
   'hub-address': {
     happened:
-      'the address of a Vault is not an http or https URL; or `listen` is not an IPv4 address with a port, or is given for a server that Plenum does not run; or `airflow_credentials_dir` is not an absolute path',
-    mend: 'write the address as `https://host:8200`, without `/v1`, query and fragment; write `listen` as `172.17.0.1:8200`, and `airflow_credentials_dir` as `/etc/plenum`',
+      'a Vault address is not an http or https URL, `listen` is not an IPv4 address with a port or is set for a server that Plenum does not run, or `airflow_credentials_dir` is not an absolute path',
+    mend: 'write the address like `https://host:8200` (without `/v1`, a query or a fragment), `listen` like `172.17.0.1:8200`, and `airflow_credentials_dir` like `/etc/plenum`',
   },
   'hub-agent': {
-    happened: '`agent` has a time that cannot be used, a port twice, or a port for something that is no reading role',
-    mend: 'write it as [agent.md](agent.md) shows',
+    happened:
+      'the `agent` setting has an invalid duration, uses the same port twice, or assigns a port to a name that is not a read-only role',
+    mend: 'see [agent.md](agent.md) for the format of `agent`',
   },
   'hub-airflow-auth': {
     happened:
-      '`airflow_auth` or an entry of `team_auth` has neither `kubernetes` nor `jwt`, or has both; or it would admit everybody, nobody, or another team; or the declared provider cannot log in that way',
-    mend: 'name the service accounts, subjects or claims that are Airflow, as [plenum-yaml.md](plenum-yaml.md#airflow-without-a-stored-credential) shows',
+      '`airflow_auth` or an item in `team_auth` is invalid. It must set exactly one of `kubernetes` and `jwt`, the declared provider version must support that login method, and it must not allow everyone, no one or another team to log in',
+    mend: 'list the service accounts, subjects or claims that identify Airflow (see [plenum-yaml.md](plenum-yaml.md#airflow-without-a-stored-credential))',
   },
   'hub-auth': {
-    happened: '`auth` has neither `token` nor `approle`, or has both',
-    mend: 'give exactly one of them; or remove `auth` to use `VAULT_TOKEN`',
+    happened: '`auth` sets both `token` and `approle`, or neither',
+    mend: 'set exactly one of `token` and `approle`, or remove `auth` to use `VAULT_TOKEN`',
   },
   'hub-case': {
     happened:
-      'two ids differ only in upper and lower case, so that Airflow has the same environment variable for both, and at least one of them is not external',
-    mend: 'rename one, or declare both as `external: true`',
+      'two ids differ only in letter case, so Airflow maps both to the same environment variable. This is allowed only if both entries are external',
+    mend: 'rename one of the entries, or declare both with `external: true`',
   },
   'hub-clear-secret': {
     happened:
-      'a secret is written in clear, where everybody who reads the file sees it: a password, a value whose name sounds secret, a URL with a password, a private key; as a warning: a value that looks like a secret, such as a GitHub token',
-    mend: 'write where the value comes from, for example `{ env: … }`; if it is not a secret, write `{ literal: … }`',
+      'a secret is written in plaintext in the file: a password, a value with a name that suggests a secret, a URL with a password, or a private key. This is only a warning if the value merely looks like a secret, such as a GitHub token',
+    mend: 'replace the value with a reference, such as `{ env: … }`. If the value is not a secret, use `{ literal: … }`',
   },
   'hub-conn-type': {
-    happened: 'warning: Airflow has another name for this connection type, and Plenum stores that one',
-    mend: 'write the name that the hint shows',
+    happened:
+      "warning: Airflow uses a different name for this connection type, so Plenum stores Airflow's name instead",
+    mend: 'use the connection type shown in the hint',
   },
   'hub-duplicate-key': {
-    happened: 'the same key is written twice in one mapping, and only one of the two could count',
-    mend: 'remove one of the two',
+    happened: 'a key appears twice in the same mapping',
+    mend: 'remove one of the duplicate keys',
   },
   'hub-empty-project': {
-    happened: 'warning: a project declares nothing',
-    mend: 'give it connections, variables or secrets, or remove it',
+    happened: 'warning: a project declares no entries',
+    mend: 'add connections, variables or secrets to the project, or remove it',
   },
   'hub-empty-value': {
     happened:
-      'warning: a secret comes from an environment variable or a file that is empty, so that Airflow would get an empty text',
-    mend: 'fill in the value in the `.env` file, or in the file',
+      'warning: the environment variable or file that provides a secret is empty, so Airflow would get an empty string',
+    mend: 'set the value in the `.env` file or in the referenced file',
   },
   'hub-env-file': {
     happened:
-      'an env file cannot be read, and a variable is missing that may be in it; as a warning: a line of the file is not an assignment, and is ignored',
-    mend: 'correct the path, which is relative to the folder of `plenum.yaml`; write the line as `NAME=value`',
+      'an env file cannot be read, and it may define an environment variable that is missing. This is only a warning if a line in the file is ignored because it is not an assignment',
+    mend: 'fix the path, which is relative to the folder that contains `plenum.yaml`. Write each line as `NAME=value`',
   },
   'hub-external': {
     happened:
-      'an external entry has fields, although Plenum never writes it; or `external` has another value than `true`',
+      'an external entry declares fields even though Plenum never writes it, or `external` is set to something other than `true`',
     mend: 'remove the fields, or remove `external`',
   },
   'hub-file-unreadable': {
-    happened: 'the file that a `file` reference names cannot be read',
-    mend: 'correct the path, which is relative to the folder of `plenum.yaml`, or give yourself the right to read the file',
+    happened: 'the file in a `file` reference cannot be read',
+    mend: 'fix the path, which is relative to the folder that contains `plenum.yaml`, or make sure that you have permission to read the file',
   },
   'hub-id': {
     happened:
-      'an id has characters, a length or a form that does not work everywhere in Airflow; a `/` in the key of a variable is only a warning',
-    mend: 'use only letters, digits, `_`, `.` and `-`, and at most 200 of them',
+      "an id would not work everywhere in Airflow because of its characters, length or format. A `/` in a variable's key is only a warning",
+    mend: 'use at most 200 characters, and only letters, digits, `_`, `.` and `-`',
   },
   'hub-missing-key': {
     happened: 'a required key is missing',
-    mend: 'add the key that the message names; [plenum-yaml.md](plenum-yaml.md#the-whole-file) shows where each key belongs',
+    mend: 'add the key shown in the message. See [plenum-yaml.md](plenum-yaml.md#the-whole-file) for where each key belongs',
   },
   'hub-name': {
-    happened: 'the name of the hub, a project, an environment or an owner cannot be used',
-    mend: 'use lower-case letters, digits, `_`, `.` and `-`; the name of a hub must not contain `-project`, that of a project must not end with `.` or `-`, and an owner is one line',
+    happened: 'a hub, project, environment or owner name is invalid',
+    mend: 'use lower-case letters, digits, `_`, `.` and `-`. A hub name must not contain `-project`, a project name must not end with `.` or `-`, and an owner must be a single line',
   },
   'hub-no-owner': {
-    happened: 'warning: a project with a file of its own has no `owner`, so nobody is known to review the file',
-    mend: 'write `owner: trading@example.com` into the file',
+    happened:
+      'warning: a project with its own file has no `owner`, so it is unclear who should review changes to the file',
+    mend: "add an owner to the project's file, such as `owner: trading@example.com`",
   },
   'hub-no-projects': {
-    happened: 'warning: the hub declares no project',
-    mend: 'run `plenum add`, or declare a project below `projects`',
+    happened: 'warning: the hub declares no projects',
+    mend: 'run `plenum add`, or declare a project under `projects`',
   },
   'hub-not-text': {
     happened:
-      '`plenum.yaml`, or a file or variable that it names, is not text: it is neither UTF-8, nor UTF-16 with a byte order mark, nor in the given `encoding`; as a warning: a line of an env file is not UTF-8, and is ignored',
-    mend: 'save the file as UTF-8; for a file that is not text, such as a keytab, write `{ file: …, encoding: base64 }`',
+      '`plenum.yaml`, or a file or environment variable that it refers to, is not valid text. Plenum accepts UTF-8, UTF-16 with a byte order mark, or the specified `encoding`. This is only a warning if a line in an env file is ignored because it is not UTF-8',
+    mend: 'save the file as UTF-8. For a binary file such as a keytab, use `{ file: …, encoding: base64 }`',
   },
   'hub-number': {
     happened:
-      'a number has too many digits, or is infinite, so that Airflow would get another one; as a warning: the number would be written differently, for example `007` as `7`',
+      'a number has too many digits or is infinite, so Airflow would get a different value. This is only a warning if just the formatting would change, such as `007` to `7`',
     mend: 'put the number in quotes',
   },
   'hub-option': {
     happened:
-      'an entry below `airflow.options` is not an option of Airflow, or Airflow needs that option before it can reach Vault, or the secret that it names does not exist or has no field `value`; or `airflow.ui_url` is not an address without a path; as a warning: Airflow may not read this option from Vault',
-    mend: 'write `core.fernet_key: platform/fernet_key`, and the secret `fernet_key: { value: { env: … } }` in project `platform`',
+      'an item under `airflow.options` is not an Airflow option, is needed before Airflow can reach Vault, or refers to a secret that does not exist or has no `value` field. Also reported if `airflow.ui_url` is invalid or includes a path. This is only a warning if Airflow might not read the option from Vault',
+    mend: 'map the option to a secret that has a `value` field. For example, set `core.fernet_key: platform/fernet_key` and declare the secret `fernet_key: { value: { env: … } }` in project `platform`',
   },
   'hub-path-below': {
     happened:
-      'the path of one entry in Vault would lie below that of another entry, which cannot be an entry and a folder at once',
-    mend: 'use `_` instead of `/` in its id',
+      "one entry's Vault path would be nested under another entry's path, but a path cannot be both an entry and a folder",
+    mend: "use `_` instead of `/` in the nested entry's id",
   },
   'hub-paths-overlap': {
-    happened: 'two of the folders `connections`, `variables` and `projects` in Vault overlap',
-    mend: 'give each of them a folder of its own',
+    happened: 'two of the Vault folders for `connections`, `variables` and `projects` overlap',
+    mend: 'use separate folders for `connections`, `variables` and `projects`',
   },
   'hub-plain-http': {
     happened:
-      'warning: the connection to a Vault on another machine has no TLS, so that others on the network can read the secrets',
+      'warning: the connection to a remote Vault does not use TLS, so others on the network can read the secrets',
     mend: 'use an https address',
   },
   'hub-pipeline': {
     happened:
-      'a pipeline does not name one repository, branch and JWT method, or is for a team that is unknown or not apart',
-    mend: 'write it as [pipelines.md](pipelines.md#who-is-admitted) shows',
+      'a pipeline does not specify exactly one repository, branch and JWT auth method, or belongs to a team that is unknown or not isolated',
+    mend: 'see [pipelines.md](pipelines.md#who-is-admitted) for the format of `pipeline`',
   },
   'hub-reference-credential': {
     happened:
-      "a project's own file refers to a variable, file or Vault path that holds credentials of Plenum, Vault or the CI runner",
-    mend: 'give the project a value of its own, under another name',
+      "a project's own file refers to an environment variable, file or Vault path that contains credentials for Plenum, Vault or the CI runner",
+    mend: 'store a separate value for the project under a different name, and refer to that instead',
   },
   'hub-reference-not-allowed': {
-    happened: "a reference names a variable, file or Vault path that is not on its project's `allow` list",
-    mend: "use one from the list, or let the hub's owner add it in `plenum.yaml`",
+    happened:
+      "a reference points to an environment variable, file or Vault path that is not on its project's `allow` list",
+    mend: "use a name from the `allow` list, or ask the hub's owner to add this name to the list in `plenum.yaml`",
   },
   'hub-rotate': {
     happened:
-      "a rule for rotation is incomplete, is on a value that something else decides, or names a command or an admin in a project's own file",
-    mend: 'do what its hint says',
+      "a `rotate` rule is incomplete, applies to a value that is managed elsewhere, or sets `command` or `admin` in a project's own file, where they are not allowed",
+    mend: 'fix the `rotate` rule as described in the hint',
   },
   'hub-port': {
-    happened: 'a port is not a whole number from 1 to 65535',
-    mend: 'write the number of the port, for example `port: 5432`',
+    happened: 'a port is not an integer from 1 to 65535',
+    mend: 'use a port number, for example `port: 5432`',
   },
   'hub-override': {
     happened:
-      'the overrides of an environment name no project of the hub, have another key than `connections`, `variables` and `secrets`, or their file cannot be read; as a warning: `null` takes away what is not declared',
-    mend: 'write them as [environments.md](environments.md#overrides) shows',
+      "an environment's overrides refer to an unknown project, use a key other than `connections`, `variables` and `secrets`, or are in a file that cannot be read. This is only a warning if `null` removes something that is not declared",
+    mend: 'see [environments.md](environments.md#overrides) for the format of overrides',
   },
   'hub-project-file': {
     happened:
-      "the file of a project cannot be used: it cannot be read, is a folder, or is another project's too; or it has what belongs into `plenum.yaml`; or something stands beside `file`",
-    mend: 'write `trading: { file: projects/trading.yaml }`, and into that file what would stand below `trading:`, as [plenum-yaml.md](plenum-yaml.md#a-file-for-each-project) shows',
+      "a project's file cannot be read, is a folder, is also used by another project, or contains keys that belong in `plenum.yaml`. Also reported if the project has unsupported keys next to `file`",
+    mend: 'declare the project like `trading: { file: projects/trading.yaml }`, and move everything that would go under `trading:` into that file (see [plenum-yaml.md](plenum-yaml.md#a-file-for-each-project))',
   },
   'hub-reference': {
     happened:
-      'a reference is of an unknown kind, has several kinds at once, is incomplete, or is not possible at this place; as a warning: a value looks like a file with its encoding but is not read as one, or contains `${NAME}`, which Plenum does not replace',
-    mend: 'write one of `env`, `file`, `generate`, `prompt` and `vault`, as [plenum-yaml.md](plenum-yaml.md#where-a-value-comes-from) shows; if it is not a reference, write `{ literal: … }`',
+      'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. This is only a warning if a value looks like a file reference with an encoding but is not treated as one, or contains `${NAME}`, which Plenum does not expand',
+    mend: 'use exactly one of `env`, `file`, `generate`, `prompt` and `vault` (see [plenum-yaml.md](plenum-yaml.md#where-a-value-comes-from)). If the value is not a reference, use `{ literal: … }`',
   },
   'hub-same-path': {
-    happened: 'two entries have the same path in Vault, and one would overwrite the other',
-    mend: 'rename one of them, or declare it only once',
+    happened: 'two entries have the same path in Vault, so one would overwrite the other',
+    mend: 'rename one of the entries, or remove the duplicate declaration',
   },
   'hub-share': {
     happened:
-      '`shared` or `share_with` is malformed or names no project, or a `vault` reference takes a value that is not shared with its project; as a warning: the hub has no key `teams`, so they have no effect',
-    mend: 'write it as [teams.md](teams.md#sharing) shows',
+      '`shared` or `share_with` is malformed or refers to an unknown project, or a `vault` reference points to a value that is not shared with its project. This is only a warning if sharing has no effect because the hub does not set `teams`',
+    mend: 'see [teams.md](teams.md#sharing) for how to share entries',
   },
   'hub-teams': {
     happened:
-      '`teams` has an unknown value; or a project or the key of a variable would take the folder of another team, or `shared`',
-    mend: 'write `together`, `moving` or `apart`; rename the project or variable',
+      "`teams` has an invalid value, or a project name or variable key conflicts with another team's Vault folder or the `shared` folder",
+    mend: 'set `teams` to `together`, `moving` or `apart`, or rename the conflicting project or variable',
   },
   'hub-too-large': {
     happened:
-      '`plenum.yaml` is larger than 16 MB, or a file that it names is larger than 64 MB; as a warning: a value is larger than 1 MB, which is the usual limit of Vault',
-    mend: 'correct the name of the file; keep such a large value elsewhere, and only its address in Vault',
+      "`plenum.yaml` is larger than 16 MB, or a file that it refers to is larger than 64 MB. This is only a warning if a value is larger than 1 MB, which is Vault's usual limit",
+    mend: 'check that the path points to the right file. Store very large values elsewhere, and put only their location in Vault',
   },
   'hub-type': {
-    happened: 'a value is of the wrong kind, for example text instead of a mapping',
-    mend: 'write the kind of value that the message expects; [plenum-yaml.md](plenum-yaml.md#the-whole-file) shows every key with a value',
+    happened: 'a value has the wrong type, such as a string instead of a mapping',
+    mend: 'use the type shown in the message. See [plenum-yaml.md](plenum-yaml.md#the-whole-file) for an example of every key',
   },
   'hub-unknown-key': {
-    happened: 'Plenum does not know this key at this place; it may be misspelled, or indented too little or too much',
-    mend: 'write the key that the hint names, move it to where it belongs, or remove it',
+    happened: 'a key is not valid in this position. It may be misspelled or incorrectly indented',
+    mend: 'use the key suggested in the hint, move the key to the right level, or remove it',
   },
   'hub-unresolved': {
     happened:
-      'an environment variable that `plenum.yaml` refers to is not set, or a reference to the credentials of an environment has no value',
-    mend: 'set the variable, or write it into one of the `env_files`',
+      "an environment variable that `plenum.yaml` refers to is not set, or a reference in an environment's credentials has no value",
+    mend: 'set the environment variable, or add it to one of the files in `env_files`',
   },
   'hub-uri': {
     happened:
-      'Airflow cannot read the `uri` of a connection, or the value that it refers to; or the connection also has other fields',
-    mend: 'write `type://login:password@host:port/schema?key=value` with each part percent-encoded, and no other field except `description`',
+      "a connection's `uri`, or the value that `uri` refers to, is not a valid Airflow connection URI. Also reported if the connection sets other fields in addition to `uri`",
+    mend: 'use the format `type://login:password@host:port/schema?key=value` with each part percent-encoded, and remove all other fields except `description`',
   },
   'hub-vault-path': {
     happened:
-      'Vault does not accept a mount or path in this form; as a warning: a path begins with the mount or with `data/`, which do not belong there',
-    mend: 'write names of letters, digits, `_`, `.` and `-`, with one slash between them',
+      'a Vault mount or path is invalid. This is only a warning if a path starts with the mount name or `data/`, which should be omitted',
+    mend: 'use names that consist of letters, digits, `_`, `.` and `-`, separated by single slashes',
   },
   'hub-version': {
     happened:
-      'a version is malformed or too old; as a warning: Plenum does not know how this version of Airflow or its provider reads secrets, and treats it like the nearest one that it knows',
-    mend: 'write `version: 1` for the file; for Airflow and its provider write 2.0 or later, in quotes: `"3.3"`',
+      'a version is malformed or too old. This is only a warning if Plenum does not recognise the version of Airflow or its provider, and treats it as the closest known version',
+    mend: 'set `version: 1` for the file format. For Airflow and its provider, specify 2.0 or later in quotes, such as `"3.3"`',
   },
   'hub-yaml': {
     happened: '`plenum.yaml` is not valid YAML',
-    mend: 'correct the line and column that the message names; inside `{ }` a text with a comma needs quotes',
+    mend: 'fix the syntax at the line and column in the message. Inside `{ }`, a string that contains a comma must be quoted',
   },
 }
 

@@ -1,107 +1,108 @@
-/** What an import says about any source, and about the objects it found. */
+/** Error codes that apply to imports from any source. */
 export const IMPORTING = {
   'import-nothing-found': {
-    happened: 'the folder has no file from which Plenum can import',
-    mend: 'name another folder, or name a source with its files',
+    happened: 'the folder contains no files that Plenum can import',
+    mend: 'specify another folder, or specify a source type and its files',
   },
   'import-unreadable': {
-    happened: 'Plenum cannot read a file or folder that you named',
-    mend: 'correct the path, or give yourself the right to read it',
+    happened: 'Plenum cannot read a file or folder that you specified',
+    mend: 'fix the path, or make sure that you have permission to read it',
   },
   'import-other-team': {
     happened:
-      "teams are apart, and a rule assigns an entry to one project while another project's own file declares its id",
-    mend: 'remove that declaration, or change the rule',
+      "teams are isolated, and an import rule assigns an entry to one project, but another project's own file already declares the same id",
+    mend: "remove the other project's declaration, or change the rule",
   },
   'import-team-opened': {
     happened:
-      'warning, also of `sync`: some objects belong to one team in Airflow (`[core] multi_team`), but in Vault the tasks of every team can read them',
-    mend: 'confirm with `--open-teams` that this is intended, or leave them out with `--except`',
+      "warning: some entries are restricted to one team in Airflow (`[core] multi_team`), but every team's tasks can read them in Vault. `plenum sync` also reports this warning",
+    mend: 'pass `--open-teams` to confirm that this is intended, or skip the entries with `--except`',
   },
   'import-too-large': {
-    happened: 'a value is larger than 1,000,000 bytes, which Vault would refuse, or a file is larger than 64 MB',
-    mend: 'keep it elsewhere, and leave it out with `--except`',
+    happened: 'a value is larger than 1,000,000 bytes, which Vault would reject, or a file is larger than 64 MB',
+    mend: 'store the value elsewhere, and skip it with `--except`',
   },
   'import-not-text': {
-    happened: 'a file, or a line of it, is not UTF-8 text',
+    happened: 'a file, or one of its lines, is not valid UTF-8',
     mend: 'save the file as UTF-8',
   },
   'import-json': {
     happened: 'a file is not valid JSON',
-    mend: 'export it again, or correct it at the place that the message names',
+    mend: 'export the file again, or fix it at the position shown in the message',
   },
   'import-yaml': {
     happened: 'a file is not valid YAML',
-    mend: 'correct it at the place that the message names',
+    mend: 'fix the file at the position shown in the message',
   },
   'import-yaml-size': {
     happened: 'a YAML file is nested too deeply, or becomes too large when its aliases are expanded',
-    mend: 'check that it is the right file: no file written by people is like this',
+    mend: 'check that you specified the right file. Ordinary configuration files do not reach these limits',
   },
   'import-duplicate-key': {
-    happened: 'the same key is written twice in one mapping; Plenum took the last one',
-    mend: 'remove one of the two',
+    happened: 'a key appears twice in the same mapping, and Plenum used the last value',
+    mend: 'remove one of the duplicate keys',
   },
   'import-setting-backend': {
     happened:
-      'warning: a setting (`…_SECRET`) tells Airflow to read one of its own options from the secrets backend, but the import does not write that option to Vault',
-    mend: 'name the secret with its value below [`airflow.options`](plenum-yaml.md#airflows-own-options)',
+      'warning: a `…_SECRET` setting makes Airflow read one of its options from the secrets backend, but the import does not write that option to Vault',
+    mend: 'declare a secret with the value, and map the option to it under [`airflow.options`](plenum-yaml.md#airflows-own-options)',
   },
   'import-setting-secret': {
     happened:
-      "one of Airflow's own settings holds a secret, or a variable such as `FERNET_KEY` holds Airflow's Fernet key; it is not written to Vault",
-    mend: 'keep it where only the deployment can read it; or let the setting `…_CMD` name a command that prints it',
+      "an Airflow setting contains a secret, or an environment variable such as `FERNET_KEY` contains Airflow's Fernet key. The import does not write this value to Vault",
+    mend: 'store the value where only the deployment can read it, or use the matching `…_CMD` setting with a command that prints it',
   },
   'import-hub-changed': {
     happened:
-      "somebody edited `plenum.yaml`, or a project's own file, while an import ran; the values are in Vault, and their declarations were not written",
-    mend: 'run the import again: it adds the declarations, and writes no value twice',
+      "`plenum.yaml` or a project's own file was edited during the import. The values were written to Vault, but their declarations were not added to the file",
+    mend: 'run the import again to add the declarations. Values that are already in Vault are not written again',
   },
   'import-id': {
-    happened: 'this id is not possible in Vault or Airflow; the object was not imported',
-    mend: 'rename it in the source, or leave it out with `--except`',
+    happened: 'an entry was not imported, because its id is not valid in Vault or Airflow',
+    mend: 'rename the entry in the source, or skip it with `--except`',
   },
   'import-collision': {
     happened: 'the sources have different values for the same id',
-    mend: 'choose the right one with `--prefer SOURCE`',
+    mend: 'choose which source to use with `--prefer SOURCE`',
   },
   'import-case-twins': {
     happened:
-      'some ids differ only in upper and lower case and have different values, but Airflow has one environment variable for all of them',
-    mend: 'rename all but one, or leave them out with `--except`',
+      'some ids differ only in letter case and have different values, but Airflow maps all of them to the same environment variable',
+    mend: 'rename all but one of the ids, or skip them with `--except`',
   },
   'import-path-below': {
-    happened: 'the path of one id in Vault would lie below that of another id',
+    happened: "one entry's Vault path would be nested under another entry's path",
     mend: 'use `_` instead of `/` in the id',
   },
   'import-project-name': {
-    happened: 'a project has a name that is not possible in a hub',
-    mend: 'use lower-case letters, digits, `_`, `.` and `-`, without `.` or `-` at the end',
+    happened: 'a project name is invalid',
+    mend: 'use lower-case letters, digits, `_`, `.` and `-`, and do not end the name with `.` or `-`',
   },
   'import-project-map': {
-    happened: 'Plenum cannot read the map file, which assigns ids to projects',
-    mend: 'write an id or a pattern with its project on each line, as YAML, JSON or CSV',
+    happened: 'Plenum cannot read the map file that assigns ids to projects',
+    mend: 'use YAML, JSON or CSV, with one id or pattern and its project on each line',
   },
   'import-bad-connection': {
-    happened: 'Airflow could not read this connection; it was not imported',
-    mend: 'percent-encode its parts, or write it as JSON',
+    happened: 'a connection was not imported, because Airflow would not be able to parse it',
+    mend: 'percent-encode each part of the URI, or write the connection as JSON',
   },
   'import-sops': {
     happened:
-      'a file is encrypted with SOPS, and `sops` is not on PATH or could not decrypt it; nothing was imported. As a warning: `sops exec-env` and a decrypted .env file give different values for a line',
-    mend: 'install sops, and give it a key of the file; `sops decrypt FILE` shows the reason',
+      'nothing was imported, because a file is encrypted with SOPS and `sops` is not on PATH or could not decrypt it. This is only a warning if a line has a different value with `sops exec-env` than in the decrypted .env file',
+    mend: 'install sops and give it access to a key that can decrypt the file. Run `sops decrypt FILE` to see the error',
   },
   'import-not-a-value': {
     happened:
-      'a value contains ciphertext (SOPS, dotenvx, Ansible Vault) or a reference that another tool resolves (Argo CD, vals, Bank-Vaults, 1Password, envsubst, a template); it was not imported',
+      'a value was not imported, because it is encrypted (SOPS, dotenvx, Ansible Vault) or is a placeholder that another tool resolves (Argo CD, vals, Bank-Vaults, 1Password, envsubst, a template)',
     mend: 'import a decrypted or resolved copy of the file, or store the real value with `plenum add`',
   },
   'import-bad-variable': {
-    happened: 'a variable has no name or no value, or its value is not text',
-    mend: 'correct it, or remove the entry',
+    happened: 'a variable has no name or no value, or its value is not a string',
+    mend: 'fix or remove the variable in the source',
   },
   'hub-not-editable': {
-    happened: 'Plenum cannot add declarations to `plenum.yaml` because of its layout; the file was not changed',
-    mend: 'write the declarations to another file with `--out FILE`, and copy them into `plenum.yaml` by hand',
+    happened:
+      'Plenum cannot add declarations to `plenum.yaml` because of the way the file is formatted. The file was not changed',
+    mend: 'write the declarations to another file with `--out FILE`, then copy them into `plenum.yaml` manually',
   },
 }

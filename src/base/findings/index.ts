@@ -1,10 +1,10 @@
 /**
- * What Plenum tells people when something is wrong or worth knowing: the `Finding`, and the catalogue of its stable
- * codes, each with what happened to the user and how to mend it.
+ * Errors and warnings for users: the `Finding` type, and the catalogue of stable codes with each code's meaning and
+ * fix.
  *
- * All general advice for a code is written here. The code that finds something adds what is special about the case: a
- * place, a name, the nearest spelling. `docs/errors.md` is made from the catalogue, and the command line takes its
- * hints from it. Pure, and imports no other folder of Plenum.
+ * All general advice for a code belongs in the catalogue. The code that reports a finding adds the specifics, such as a
+ * location, a name or a suggested spelling. `docs/errors.md` is generated from the catalogue, and the CLI gets its
+ * default hints from it. Pure, and imports nothing from Plenum's other folders.
  */
 export { explain, type FindingCode } from './catalogue.ts'
 export type { FilePlace, Finding } from './finding.ts'

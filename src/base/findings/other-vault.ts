@@ -1,47 +1,47 @@
-/** What an import says about another Vault. */
+/** Error codes for importing from another Vault. */
 export const OTHER_VAULT = {
   'import-no-vault': {
-    happened: 'you did not say from which Vault to import',
-    mend: 'give its address with `--from-address`, and a token with `--from-token-file`',
+    happened: 'no source Vault was specified for the import',
+    mend: "pass the source Vault's address with `--from-address`, and a token with `--from-token-file`",
   },
   'import-vault-mount': {
-    happened: 'there is no KV engine at this mount',
-    mend: 'correct `--mount`; `vault secrets list` shows all mounts',
+    happened: 'no KV secrets engine was found at the specified mount',
+    mend: 'check `--mount`. Run `vault secrets list` to see all mounts',
   },
   'import-vault-version': {
-    happened: 'the mount has another KV version than `--kv-version` says',
-    mend: 'give the version that the message names',
+    happened: "the mount's KV version does not match `--kv-version`",
+    mend: 'set `--kv-version` to the version shown in the message',
   },
   'import-vault-denied': {
-    happened: 'the token may not list or read these secrets',
-    mend: 'use a token whose policies allow `list` and `read` there',
+    happened: 'the token is not allowed to list or read the secrets in the source Vault',
+    mend: 'use a token whose policies allow `list` and `read` on the source path',
   },
   'import-vault-folder': {
-    happened: 'a folder could not be listed; Plenum read the rest',
+    happened: 'a folder in the source Vault could not be listed. Plenum read the other folders',
     mend: 'import this folder separately with `--prefix`, or use another token',
   },
   'import-vault-empty': {
-    happened: 'there are no secrets below this folder',
-    mend: 'correct `--prefix`, or `--mount`',
+    happened: 'no secrets were found under the specified folder',
+    mend: 'check `--prefix` and `--mount`',
   },
   'import-vault-gone': {
-    happened: 'warning: the secret was deleted while the import ran',
-    mend: 'there is nothing to do; if the secret is there again, import again',
+    happened: 'warning: a secret was deleted from the source Vault during the import',
+    mend: 'no action is needed. If the secret is restored later, run the import again',
   },
   'import-vault-deleted': {
-    happened: 'warning: the newest version of the secret is deleted; it was not imported',
-    mend: 'if you want it, restore it first with `vault kv undelete`',
+    happened: 'warning: a secret was not imported, because its latest version is deleted',
+    mend: 'to import the secret, first restore it with `vault kv undelete`',
   },
   'import-vault-shape': {
-    happened: 'the answer for a secret does not come from a Vault, or is too large to read',
-    mend: 'check that the address is that of a Vault, and that no proxy answers in its place; split a secret that is too large',
+    happened: 'the response for a secret is not a valid Vault response, or is too large to read',
+    mend: 'check that the address points to Vault and that a proxy is not responding instead. If the secret is too large, split it',
   },
   'import-vault-path': {
-    happened: 'the secret has a path that Plenum cannot request; it was not imported',
-    mend: 'rename the secret in that Vault',
+    happened: 'a secret was not imported, because its path cannot be used in a request',
+    mend: 'rename the secret in the source Vault',
   },
   'import-vault-form': {
-    happened: 'Airflow could not read this secret; it was not imported',
-    mend: 'give it the fields of a connection, or for a variable the single field `value`',
+    happened: 'a secret was not imported, because it is not in a format that Airflow can read',
+    mend: 'store the secret with connection fields, or with a single `value` field for a variable',
   },
 }

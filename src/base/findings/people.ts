@@ -1,51 +1,51 @@
-/** Serving the web page, and giving people access. */
+/** Error codes for serving the web UI and managing user access. */
 export const PEOPLE = {
   'ui-needs-tls': {
-    happened: 'the page would be served, or a link would lead to it, in plain HTTP beyond this machine',
-    mend: 'serve it with `--tls-cert`, `--tls-key` and an https `--url` ([people.md](people.md))',
+    happened: 'the web UI would be served to other machines over plain HTTP, or a link to it would use plain HTTP',
+    mend: 'serve the web UI with `--tls-cert`, `--tls-key` and an https `--url` (see [people.md](people.md))',
   },
   'ui-hub-changed': {
-    happened: 'plenum.yaml names another Vault, hub or mount than when `plenum ui` started',
+    happened: 'the Vault, hub or mount in plenum.yaml has changed since `plenum ui` started',
     mend: 'restart `plenum ui`',
   },
   'ui-not-built': {
-    happened: 'this installation lacks the files of the web page',
-    mend: 'run `npm run build` in a clone; otherwise install Plenum again',
+    happened: 'the web UI files are missing from this installation',
+    mend: 'if you run Plenum from a git clone, run `npm run build`. Otherwise, reinstall Plenum',
   },
   'people-unknown': {
-    happened: 'no person or group of this name has access to this environment of the hub',
-    mend: '`plenum people` lists the names; a group needs `--group`',
+    happened: 'no person or group with this name has access to the environment',
+    mend: 'run `plenum people` to list the names. For a group, pass `--group`',
   },
   'people-policy-missing': {
-    happened: 'Vault does not have the policy of this role yet; nothing was changed',
-    mend: 'let the operator run `plenum apply`',
+    happened: 'the policy for this role does not exist in Vault yet. Nothing was changed',
+    mend: "ask the hub's operator to run `plenum apply`",
   },
   'people-name-taken': {
     happened:
-      "a policy, auth method, role or group has the name that Plenum needs, and is somebody else's; nothing was changed",
-    mend: 'have its owner rename or remove it, then run `plenum apply`',
+      'Plenum needs to create a policy, auth method, role or group, but one with the same name already exists and belongs to someone else. Nothing was changed',
+    mend: 'ask its owner to rename or remove it, then run `plenum apply`',
   },
   'people-project-too-large': {
     happened:
-      "a warning: the project's policies would have to name more than 500 paths one by one, and leave these out",
-    mend: 'give the role with `--all-projects`, or [keep teams apart](teams.md)',
+      "warning: the project's policies would need to list more than 500 individual paths, so those paths are omitted",
+    mend: 'grant the role with `--all-projects`, or [isolate the teams](teams.md)',
   },
   'people-changed-meanwhile': {
-    happened: 'somebody else changed this person or group after the steps were shown; their change stays',
-    mend: 'look at `plenum people`, and run the command again',
+    happened: 'another user changed this person or group after Plenum showed the planned steps. Their change was kept',
+    mend: 'check the current state with `plenum people`, then run the command again',
   },
   'people-sessions-left': {
     happened:
-      "the change is made, but the token may not revoke the person's tokens; each lasts until 8 hours after its sign-in at most",
-    mend: 'let an administrator run `vault lease revoke -prefix auth/plenum-HUB/login`',
+      "the change was made, but your token is not allowed to revoke the person's existing tokens. Each token expires at most 8 hours after login",
+    mend: 'ask a Vault administrator to run `vault lease revoke -prefix auth/plenum-HUB/login`',
   },
   'people-no-oidc': {
-    happened: '`--group` needs a configured auth method of type `oidc`, and this Vault has none',
-    mend: "ask the Vault's administrator, or add people one by one",
+    happened: '`--group` requires a configured `oidc` auth method, and this Vault has none',
+    mend: 'ask the Vault administrator to configure OIDC, or add people individually',
   },
   'people-needs-administrator': {
     happened:
-      "the token may not see the cluster's administrators, or change the OIDC role or identity groups; the operator's policy does not allow it",
-    mend: "run the command with an administrator's token in `VAULT_TOKEN` ([people.md](people.md#groups-of-oidc))",
+      "the token is not allowed to list the cluster's administrators, or to change the OIDC role or identity groups. The `operator` role does not have these permissions",
+    mend: "run the command with an administrator's token in `VAULT_TOKEN` (see [people.md](people.md#groups-of-oidc))",
   },
 }

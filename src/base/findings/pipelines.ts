@@ -1,40 +1,42 @@
-/** Writing a pipeline, and running its steps. */
+/** Error codes for generating a CI pipeline and running its steps. */
 export const PIPELINES = {
   'pipeline-api': {
-    happened: "GitHub or GitLab did not give the job's token, or did not take the comment",
-    mend: "check the job's permissions and `PLENUM_COMMENT_TOKEN`, and run the job again",
+    happened: "GitHub or GitLab did not issue the job's token, or rejected the comment that Plenum posted",
+    mend: "check the job's permissions and `PLENUM_COMMENT_TOKEN`, then run the job again",
   },
   'pipeline-file': {
     happened:
-      'a `file` reference names a file that git ignores or does not track, so the `apply` job would not have it',
-    mend: "commit it, or use an `env` reference; if a step or the runner provides it, write its path in the pipeline's file",
+      'a `file` reference points to a file that git ignores or does not track, so the file would be missing in the `apply` job',
+    mend: 'commit the file, or use an `env` reference. If a step or the runner provides the file, mention its path in the pipeline file',
   },
   'pipeline-fork': {
-    happened: 'a job of a pull request from a fork tried to sign in',
-    mend: 'read the plan in the log of the job `check`',
+    happened: 'a job for a pull request from a fork tried to log in to Vault',
+    mend: 'read the plan in the log of the `check` job instead',
   },
   'pipeline-git': {
-    happened: 'git is missing, or does not know the repository, the commit or the branch',
-    mend: 'work in a clone that has the commit of `--base` and can reach `origin`',
+    happened: 'git is not installed, or cannot find the repository, commit or branch',
+    mend: 'run the command in a clone that contains the `--base` commit and can reach `origin`',
   },
   'pipeline-limit': {
     happened: 'GitHub or GitLab cannot store, mask or isolate something that the pipeline needs',
-    mend: 'follow the hint; [pipelines.md](pipelines.md#limits-of-github-and-gitlab) lists the limits',
+    mend: 'follow the hint. See [pipelines.md](pipelines.md#limits-of-github-and-gitlab) for the limits',
   },
   'pipeline-outdated': {
-    happened: "the branch has a newer commit than the job's; nothing was applied",
-    mend: 'see that the pipeline of the newest commit runs',
+    happened: 'the branch has a newer commit than the one that this job is running on, so nothing was applied',
+    mend: 'make sure that the pipeline runs for the latest commit',
   },
   'pipeline-refused': {
-    happened: "the job's token is of another repository, branch or event, or the role is not in Vault yet",
-    mend: 'compare `pipeline` in plenum.yaml with the claims in the message, including letter case, and let the operator run `plenum apply`',
+    happened:
+      "Vault rejected the job's login, because its token is for a different repository, branch or event, or the role does not exist in Vault yet",
+    mend: "compare `pipeline` in plenum.yaml with the claims in the message (they are case-sensitive), then ask the hub's operator to run `plenum apply`",
   },
   'pipeline-setup': {
-    happened: 'the hub or its repository lacks something that a pipeline needs, or its file would be replaced',
-    mend: 'follow the hint; [pipelines.md](pipelines.md#set-it-up) has all steps',
+    happened:
+      'the hub or its repository is missing something that the pipeline needs, or an existing pipeline file would be overwritten',
+    mend: 'follow the hint. See [pipelines.md](pipelines.md#set-it-up) for all setup steps',
   },
   'pipeline-variable': {
-    happened: 'a variable that the job needs is empty or not set, or the workflow does not pass it',
-    mend: "set it in the pipeline's environment in CI; on GitHub, write the workflow again after a new `env` reference",
+    happened: 'a variable that the job needs is empty or unset, or the workflow does not pass it to the job',
+    mend: "set the variable in the pipeline's CI environment. On GitHub, regenerate the workflow after you add an `env` reference",
   },
 }

@@ -1,46 +1,46 @@
-/** What the embedded server cannot read: policies, bodies of requests, entries in its own store. */
+/** Error codes for policies, request bodies and stored records that the embedded server cannot parse. */
 export const RECORDS = {
   'password-policy': {
-    happened: 'a password policy cannot be read, or no password can satisfy it. Clients get 400',
-    mend: 'correct the policy where the message points: it needs a `length`, and at least one `rule "charset"`',
+    happened: 'a password policy is invalid, or no password can satisfy it. The server responds with 400',
+    mend: 'fix the policy at the position shown in the message. It needs a `length` and at least one `rule "charset"`',
   },
   'hcl-syntax': {
     happened:
-      'a policy or a configuration is neither valid HCL nor valid JSON; Plenum shows this as `policy-syntax` or `server-config`',
-    mend: 'correct the text at the line that the message names',
+      'a policy or configuration file is not valid HCL or JSON. Plenum reports this as `policy-syntax` or `server-config`',
+    mend: 'fix the syntax at the line shown in the message',
   },
   'policy-syntax': {
-    happened: 'a policy cannot be parsed. Clients get 400 `failed to parse policy: …` with the line',
-    mend: 'correct that line, and write the policy again',
+    happened: 'a policy cannot be parsed. The server responds with 400 `failed to parse policy: …` and the line number',
+    mend: 'fix the line shown in the message, then write the policy again',
   },
   'path-pattern': {
-    happened: 'the path of a rule in a policy contains `+*`, or is malformed. Clients get 400',
-    mend: 'use `+` for one whole part of a path, and `*` only at its end',
+    happened: 'a path in a policy contains `+*` or is malformed. The server responds with 400',
+    mend: 'use `+` only as a whole path segment, and `*` only at the end of the path',
   },
   'path-template': {
-    happened: 'the braces in a templated path of a policy do not match. Clients get 400',
+    happened: 'a templated path in a policy has unbalanced braces. The server responds with 400',
     mend: 'close each `{{` with `}}`',
   },
   'policy-root-not-alone': {
-    happened: 'a token was requested with the policy `root` and other policies',
-    mend: 'give it only `root`, or only the other policies',
+    happened: 'a token was requested with the `root` policy in combination with other policies',
+    mend: 'request either the `root` policy alone, or only the other policies',
   },
   'stored-policy': {
-    happened: 'a stored policy cannot be read, and requests that depend on it fail',
+    happened: 'a stored policy cannot be read, so requests that depend on it fail',
     mend: 'write the policy again',
   },
   'mount-table': {
     happened:
-      'the list of mounts in the store is of another version, or has a mount that this server does not support; the server stays sealed',
+      'the stored mount table has an unsupported version or contains an unsupported mount, so the server stays sealed',
     mend: 'use the version of Plenum that wrote the store',
   },
   'json-syntax': {
-    happened: 'the body of a request is not JSON. Clients get 400 `error parsing JSON`',
+    happened: 'the request body is not valid JSON. The server responds with 400 `error parsing JSON`',
     mend: 'send a JSON object',
   },
   'json-limit': {
     happened:
-      'the body of a request is nested too deeply, or has a text that is too long, or too many values. Clients get 400',
+      'the request body is nested too deeply, contains a string that is too long, or has too many values. The server responds with 400',
     mend: 'split the request into smaller ones',
   },
   'token-record': {
@@ -52,15 +52,15 @@ export const RECORDS = {
     mend: 'restore the store from a backup',
   },
   'approle-record': {
-    happened: 'a stored role or secret_id cannot be read, and nobody can log in with it',
+    happened: 'a stored AppRole role or secret ID cannot be read, so it cannot be used to log in',
     mend: 'restore the store from a backup',
   },
   'identity-record': {
-    happened: 'the identity that the server keeps for the name of a login cannot be read',
+    happened: 'the stored identity for a login name cannot be read',
     mend: 'restore the store from a backup',
   },
   'userpass-record': {
-    happened: 'a stored user of `userpass` cannot be read, and cannot log in',
+    happened: 'a stored `userpass` user cannot be read, so that user cannot log in',
     mend: 'restore the store from a backup',
   },
   'kv-storage': {
@@ -69,7 +69,7 @@ export const RECORDS = {
   },
   'marked-entry': {
     happened:
-      'a secret of KV version 1 or of a cubbyhole cannot be read: the server keeps it in two entries, and one was lost or replaced by an older one',
-    mend: 'restore the store from a backup, or write the secret again, or delete it',
+      'a KV version 1 or cubbyhole secret cannot be read. The server stores it as two records, and one of them was lost or replaced with an older version',
+    mend: 'restore the store from a backup, write the secret again, or delete the secret',
   },
 }

@@ -1,35 +1,39 @@
-/** Revoking in an emergency, and lifting it. */
+/** Error codes for emergency revocations and for lifting them. */
 export const REVOKING = {
   'revocation-unknown': {
-    happened: 'nothing of this name can be revoked in this Vault, or with `--lift`: nothing of this name is revoked',
-    mend: '`plenum list`, `plenum people` and `plenum credentials` show names; `plenum revoke` alone shows what is revoked',
+    happened:
+      'nothing with this name was found to revoke in this Vault. With `--lift`, nothing with this name is currently revoked',
+    mend: 'find the name with `plenum list`, `plenum people` or `plenum credentials`. Run `plenum revoke` without arguments to see what is revoked',
   },
   'administrator-last': {
-    happened: 'the cluster would have no administrator left; nothing was changed',
-    mend: 'add another with `plenum cluster harden --admin NAME`, and sign in as that one',
+    happened: 'the change would leave the cluster without an administrator. Nothing was changed',
+    mend: 'add another administrator with `plenum cluster harden --admin NAME`, then log in as the new administrator',
   },
   'revocation-of-self': {
-    happened: 'the token that runs the command would lose its own rights; nothing was changed',
-    mend: 'use the login of another administrator ([emergency.md](emergency.md#the-operator))',
+    happened:
+      'the revocation would remove the permissions of the token that is running the command. Nothing was changed',
+    mend: 'log in as another administrator (see [emergency.md](emergency.md#the-operator))',
   },
   'revocation-denied': {
-    happened: 'the token may not write the policies that have to deny; nothing was changed',
-    mend: "run it as the hub's operator",
+    happened: 'the token is not allowed to write the policies that would block the revoked access. Nothing was changed',
+    mend: 'run the command with the `operator` role',
   },
   'revocation-in-force': {
-    happened: 'something is revoked, so its policies are left as they are and it gets no new credentials',
+    happened:
+      'a revocation is in effect, so Plenum does not update the affected policies or issue new credentials for the revoked name',
     mend: 'when the emergency is over, run `plenum revoke NAME --lift`',
   },
   'revocation-pending': {
-    happened: 'a revocation in a confined hub is not finished, or this login cannot see whether one is',
-    mend: "have Vault's administrator run the script, then run `plenum revoke NAME` again; or withdraw it with `--lift` ([your-own-vault.md](your-own-vault.md#take-access-away))",
+    happened: 'a revocation in a confined hub is unfinished, or your login cannot check whether one is pending',
+    mend: 'ask the Vault administrator to run the script, then run `plenum revoke NAME` again. To cancel the revocation, pass `--lift` (see [your-own-vault.md](your-own-vault.md#take-access-away))',
   },
   'revocation-too-early': {
-    happened: 'lifting would give rights back to credentials or tokens that may be stolen; nothing was changed',
-    mend: 'do what the message says, or accept the risk with `--at-once` ([emergency.md](emergency.md#lift-it))',
+    happened:
+      'lifting the revocation would restore access for credentials or tokens that may have been stolen. Nothing was changed',
+    mend: 'follow the steps in the message, or pass `--at-once` to accept the risk (see [emergency.md](emergency.md#lift-it))',
   },
   'revocation-format': {
-    happened: 'the line `# revoked by plenum` in a policy was edited, or written by a newer Plenum',
-    mend: 'use the version that wrote it, or let an administrator mend the policy',
+    happened: 'the `# revoked by plenum` line in a policy was edited, or was written by a newer version of Plenum',
+    mend: 'use the version of Plenum that wrote the line, or ask a Vault administrator to fix the policy',
   },
 }

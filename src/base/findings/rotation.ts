@@ -1,31 +1,32 @@
-/** Replacing a value at its provider and in Vault. */
+/** Error codes for rotating a secret, both at its provider and in Vault. */
 export const ROTATION = {
   'rotation-no-rule': {
-    happened: 'the entry has no key `rotate`',
-    mend: 'write the lines that the error shows; [rotation.md](rotation.md) explains them',
+    happened: 'the entry has no `rotate` rule',
+    mend: 'add the lines shown in the error to the entry (see [rotation.md](rotation.md))',
   },
   'rotation-provider': {
-    happened: 'the database or the command refused a stage, did not answer, or does not fit the rule',
-    mend: 'correct that and run it again, or give up with `--abandon`',
+    happened:
+      'the database or rotation command rejected a step of the rotation, did not respond, or does not match the `rotate` rule',
+    mend: 'fix the problem in the message and run the command again, or cancel the rotation with `--abandon`',
   },
   'rotation-stale': {
-    happened: 'the provider rejects the value that was restored',
-    mend: 'restore the version that works, or rotate the entry',
+    happened: 'a restored value no longer works: its provider (the database or service that it logs in to) rejects it',
+    mend: 'restore a version that works, or rotate the entry',
   },
   'rotation-busy': {
     happened: 'another process is rotating this entry',
-    mend: 'let it finish; one that died on another machine counts as gone after ten minutes',
+    mend: 'wait for the other process to finish. If it crashed on another machine, its lock expires after ten minutes',
   },
   'rotation-unfinished': {
-    happened: 'an entry cannot be renamed or removed while its rotation is open',
-    mend: 'finish the rotation, or give it up with `--abandon`',
+    happened: 'an entry cannot be renamed or removed while it has an unfinished rotation',
+    mend: 'finish the rotation, or cancel it with `--abandon`',
   },
   'rotation-changed': {
-    happened: 'somebody changed the value or the rule while a rotation was open',
-    mend: 'take the change back, or keep it with `--abandon`',
+    happened: "the entry's value or `rotate` rule was changed during a rotation",
+    mend: 'undo the change, or keep it and cancel the rotation with `--abandon`',
   },
   'rotation-record': {
-    happened: 'what Vault keeps of a rotation is damaged, or has a later format',
-    mend: 'update Plenum, or bring back the version that it wrote',
+    happened: 'the rotation record in Vault is damaged, or was written by a newer version of Plenum',
+    mend: 'upgrade Plenum, or restore the last version of the record that Plenum wrote',
   },
 }

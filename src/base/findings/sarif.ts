@@ -1,17 +1,17 @@
 /**
- * Writes findings as a SARIF 2.1.0 log, the format that code scanning services and editors read. Each code becomes a
- * rule with its explanation from the catalogue. Pure.
+ * Formats findings as a SARIF 2.1.0 log for code scanning services and editors. Each code becomes a rule, with its
+ * explanation from the catalogue. Pure.
  */
 import { explain } from './catalogue.ts'
 import type { Finding } from './finding.ts'
 
-/** Doctor also has notes, and codes of other tools. */
+/** Broader than `Finding`, because `plenum doctor` also reports notes and codes from other tools. */
 type Result = Pick<Finding, 'text' | 'hint' | 'at'> & {
   readonly code: string
   readonly severity: Finding['severity'] | 'note'
 }
 
-/** `version` is Plenum's own. `uriOf` turns the path of a file into the URI by which the log's reader finds it. */
+/** Builds the SARIF log. `version` is Plenum's version. `uriOf` converts a file path to the URI to use in the log. */
 export function sarifLog(findings: readonly Result[], version: string, uriOf: (file: string) => string): object {
   const rules = [...new Set(findings.map(({ code }) => code))].map(ruleOf)
   const results = findings.map(({ code, severity, text, hint, at }) => {

@@ -1,38 +1,41 @@
-/** Giving secrets to a program. */
+/** Error codes for passing secrets to a program. */
 export const SERVICES = {
   'variable-collision': {
-    happened: 'two fields would be the same variable, or the environment has that variable with another value',
-    mend: 'rename a field or choose with `--secret`; for the environment add `--existing keep` or `--existing replace`',
+    happened: 'two fields map to the same environment variable, or the variable is already set to a different value',
+    mend: 'rename one of the fields, or select specific secrets with `--secret`. If the variable is already set, pass `--existing keep` or `--existing replace`',
   },
   'variable-reserved': {
-    happened: 'a field would be a variable that changes how programs run, such as `LD_PRELOAD`',
-    mend: 'rename it, or add `--prefix`',
+    happened: 'a field maps to an environment variable that changes how programs run, such as `LD_PRELOAD`',
+    mend: 'rename the field, or pass `--prefix`',
   },
   'variable-unfit': {
     happened:
-      'a value is too large for a variable, has a character that its reader refuses, or is not the base64 that is declared',
-    mend: 'let `plenum exec` pass it as a file, or correct it',
+      'a value is too large for an environment variable, contains a character that the output format does not support, or is declared as base64 but is not valid base64',
+    mend: 'use `plenum exec` to pass the value as a file, or fix the value',
   },
   'exec-files': {
-    happened: 'a secret needs a file, and the memory disk is missing, full or not writable',
-    mend: 'make room, or name another folder with `--files-in`',
+    happened: 'a secret must be passed as a file, but the in-memory file system is missing, full or not writable',
+    mend: 'free up space, or choose another folder with `--files-in`',
   },
   'airflow-provider-missing': {
-    happened: 'the Python of the command has Airflow, but not `apache-airflow-providers-hashicorp`',
+    happened: "the command's Python environment has Airflow installed, but not `apache-airflow-providers-hashicorp`",
     mend: 'install the provider with the command in the message',
   },
   'airflow-provider-old': {
     happened:
-      "with `teams: apart`, the installed provider is older than 4.8 and cannot read the hub's folder of shared entries",
-    mend: 'upgrade the provider, or declare the older version in plenum.yaml and apply: each team then gets copies',
+      'the hub uses `teams: apart`, but the installed HashiCorp provider is older than 4.8 and cannot read the folder of shared entries',
+    mend: 'upgrade the provider. Alternatively, declare the older version in plenum.yaml and run `plenum apply`, which gives each team its own copies of the shared entries',
   },
-  'exec-not-found': { happened: 'the program is not there (exit status 127)', mend: 'check its name and `PATH`' },
+  'exec-not-found': {
+    happened: 'the program was not found (exit status 127)',
+    mend: 'check the program name and `PATH`',
+  },
   'exec-not-stopped': {
-    happened: 'a process of the program still runs after SIGKILL, or the processes cannot be listed',
-    mend: 'stop it yourself; Plenum cannot signal a process of another user',
+    happened: "one of the program's processes is still running after SIGKILL, or Plenum cannot list the processes",
+    mend: "stop the process manually. Plenum cannot send signals to another user's processes",
   },
   'exec-not-started': {
-    happened: 'the system refused to start the program (exit status 126)',
-    mend: 'make it executable; after `E2BIG`, pass less with `--secret` or `--file`',
+    happened: 'the operating system could not start the program (exit status 126)',
+    mend: 'make sure that the program is executable. If the error is `E2BIG`, select fewer secrets with `--secret`, or pass large ones as files with `--file`',
   },
 }

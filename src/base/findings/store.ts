@@ -1,157 +1,163 @@
-/** Why the embedded server does not start, cannot open its store, or cannot use its keys. */
+/** Error codes for the embedded server's startup, storage and keys. */
 export const STORE = {
   'listen-port-taken': {
-    happened: 'another process already uses the port',
-    hint: 'see who has it with `ss -ltnp`; `--port 8201` uses another, `--port 0` any that is free',
+    happened: 'the port is already in use by another process',
+    hint: 'find the process with `ss -ltnp`, or choose another port, such as `--port 8201` (`--port 0` picks a free port)',
   },
   'listen-refused': {
-    happened: 'the operating system does not let the server listen on this address',
-    mend: 'choose another address, or a port from 1024 on',
-    hint: "ports below 1024 are often root's alone; `--port 8200` is the usual one",
+    happened: 'the operating system does not allow the server to listen on this address',
+    mend: 'choose another address, or use port 1024 or higher',
+    hint: 'ports below 1024 often require root; try the default, `--port 8200`',
   },
   'listen-tls': {
-    happened: 'the certificate of the server, or its key, cannot be used; the server does not start',
-    mend: 'give both as PEM files that belong together; the key must not have a passphrase',
+    happened: 'the server cannot start, because its TLS certificate or private key is unusable',
+    mend: 'provide a matching certificate and key as PEM files. The key must not have a passphrase',
   },
   'store-missing': {
-    happened: 'the folder for which you want a root token has no store, or its store was never initialised',
-    mend: 'name the folder of the store with `--data`, the configuration of its server with `--config`, or its hub with `--hub`',
+    happened:
+      'a root token cannot be generated, because the folder contains no store or the store was never initialised',
+    mend: "specify the store's folder with `--data`, the server's configuration file with `--config`, or the hub with `--hub`",
   },
   'store-vanished': {
     happened:
-      'this machine had an embedded store for the environment, and it is gone. An error if `store` names it and it had values that no file has, else a warning',
+      "the environment's embedded store has disappeared from this machine. This is an error if the store is set with `store` and contained values that are not in any file. Otherwise it is a warning",
     mend: '[restore a backup](backup.md#a-hub-that-runs-with-plenum-up), or accept the loss with `plenum init --new-store`',
   },
   'store-elsewhere': {
-    happened: '`store` in `plenum.yaml` or `XDG_DATA_HOME` has changed, and the data is still in the old place',
-    mend: 'undo the change or [move the files](store.md#change-or-remove-the-key); `plenum init --new-store` starts empty',
+    happened:
+      '`XDG_DATA_HOME` or the `store` setting in `plenum.yaml` has changed, but the data is still in the old location',
+    mend: 'undo the change, or [move the files](store.md#change-or-remove-the-key). To start with an empty store, run `plenum init --new-store`',
   },
   'store-untrusted': {
-    happened: '`store` in `plenum.yaml` names a store that another folder created; it was not opened',
-    mend: 'if both are the same hub, [share it](store.md#clones-worktrees-and-moved-folders) with `plenum init`; else choose another name',
+    happened:
+      'the `store` setting in `plenum.yaml` refers to a store that was created from a different folder, so Plenum did not open it',
+    mend: 'if both folders contain the same hub, run `plenum init` to [share the store](store.md#clones-worktrees-and-moved-folders). Otherwise, choose another store name',
   },
   'store-unmoved': {
-    happened: 'warning: `plenum.yaml` has `store`, but the data is still in `.plenum`, and is used there',
-    mend: 'stop the server, and move the data with `plenum init`',
+    happened:
+      'warning: `plenum.yaml` sets `store`, but the data has not been moved yet, so Plenum still uses it from `.plenum`',
+    mend: 'stop the server, then run `plenum init` to move the data',
   },
   'store-foreign': {
-    happened: 'the folder contains other files than a store; Plenum does not touch them',
-    mend: 'choose an empty or a new folder',
+    happened: 'the data folder contains files that do not belong to a store. Plenum did not change them',
+    mend: 'choose an empty or new folder',
   },
   'store-version': {
-    happened: 'the store was written by a later version of Plenum',
-    mend: 'use that version of Plenum, or a later one',
+    happened: 'the store was written by a newer version of Plenum',
+    mend: 'upgrade Plenum to the version that wrote the store, or later',
   },
   'store-locked': {
-    happened: 'another process has opened the store',
-    mend: 'stop that server, or choose another folder',
+    happened: 'the store is in use by another process',
+    mend: 'stop the other server, or choose another folder',
   },
   'store-corrupt': {
-    happened: 'the store is damaged; the server does not start, and the message names the damaged file',
-    mend: 'restore the folder from a backup; if you have none, [reliability.md](reliability.md#a-damaged-store) says what to do',
+    happened: 'the server cannot start, because the store is damaged. The message shows which file is affected',
+    mend: 'restore the folder from a backup. If you have no backup, see [reliability.md](reliability.md#a-damaged-store)',
   },
   'store-unreadable': {
-    happened: 'the operating system does not let the server read or write its store',
-    mend: 'check that the folder exists, that it belongs to the user that the server runs as, and that the disk works',
+    happened: 'the server cannot read or write its store because of an operating system error',
+    mend: 'check that the folder exists and is owned by the user that the server runs as, and that the disk is working',
   },
   'store-full': {
-    happened: 'the disk is full; nothing was written',
-    mend: 'free some space, and run it again',
+    happened: 'the disk is full, so nothing was written',
+    mend: 'free up disk space, then try again',
   },
   'store-replaced': {
-    happened: 'the store was replaced by a snapshot, or closed, while a request was under way',
+    happened: 'the store was closed or replaced by a snapshot while a request was in progress',
     mend: 'unseal the server and try again',
   },
   'snapshot-damaged': {
     happened:
-      'the snapshot is incomplete or was altered, or the file is not a snapshot. Clients get 400; nothing was changed',
-    mend: 'use another copy; [snapshots.md](snapshots.md#check) says how to check one',
+      'the snapshot is incomplete or was modified, or the file is not a snapshot. The server responds with 400 and changes nothing',
+    mend: 'use another copy of the snapshot. To verify a copy, see [snapshots.md](snapshots.md#check)',
   },
   'snapshot-foreign': {
-    happened: 'the file is a snapshot of a Vault or OpenBao cluster, or of a store without a seal; nothing was changed',
-    mend: 'use `plenum import vault` to copy the secrets of a cluster',
+    happened:
+      'the snapshot comes from a Vault or OpenBao cluster, or from a store without a seal, so the embedded server cannot restore it. Nothing was changed',
+    mend: 'to copy secrets from a cluster, use `plenum import vault`',
   },
   'snapshot-version': {
-    happened: 'the snapshot was written by a later version of Plenum; nothing was changed',
-    mend: 'restore it with that version, or a later one',
+    happened: 'the snapshot was written by a newer version of Plenum. Nothing was changed',
+    mend: 'upgrade Plenum to the version that wrote the snapshot, or later',
   },
   'snapshot-too-large': {
-    happened: 'the store is larger than the 8 GiB that a snapshot can hold',
-    mend: 'stop the server and copy its folder',
+    happened: 'the store exceeds the snapshot size limit of 8 GiB',
+    mend: 'stop the server and copy its data folder instead',
   },
   'snapshot-other-seal': {
-    happened: 'the snapshot belongs to other unseal keys, or somebody without the keys has altered it',
-    mend: 'restore it with `snapshot-force`, and unseal with the keys that were valid when it was taken',
+    happened: 'the snapshot was taken with different unseal keys, or was modified by someone without the keys',
+    mend: 'restore the snapshot with `snapshot-force`, then unseal with the keys that were valid when it was taken',
   },
   'storage-closed': {
     happened: 'the store was used after it was closed, which is a bug in Plenum',
-    mend: 'report it, with the output of `--debug`',
+    mend: 'report the bug and include the output of `--debug`',
   },
   'storage-key': {
-    happened: 'a path is too long for the store, or has a form that the store cannot hold. Clients get 400',
+    happened: 'a path is too long or has a format that the store does not support. The server responds with 400',
     mend: 'choose a shorter path',
   },
   'key-file-missing': {
-    happened: 'the unseal key of this store is not in the configuration folder; without it nobody can open the store',
-    mend: 'for `backup restore`, pass your copy with `--seal`. If `.plenum` was copied from another machine, copy the key from there too; or remove `.plenum` to start again without its secrets',
-    hint: 'was `.plenum` copied from elsewhere? copy the key from there, or remove `.plenum` to start again without its secrets',
+    happened:
+      "the store's unseal key is missing from the configuration folder, and the store cannot be opened without it",
+    mend: 'for `plenum backup restore`, pass your copy of the key with `--seal`. If `.plenum` was copied from another machine, copy the key from that machine too, or delete `.plenum` to start over and lose its secrets',
+    hint: 'if `.plenum` was copied from another machine, copy the key from that machine too, or delete `.plenum` to start over and lose its secrets',
   },
   'key-file-wrong-store': {
     happened: 'the key file belongs to another store',
-    mend: 'name the right file, or move this one away',
+    mend: "specify this store's key file, or move the wrong file out of the way",
   },
   'key-file-unsafe': {
-    happened: 'other users can read the key file, or it belongs to somebody else',
-    mend: 'make yourself its owner with `chown`, and its only reader with `chmod 600`',
+    happened: 'the key file is readable by other users, or is owned by another user',
+    mend: 'take ownership of the file with `chown`, and restrict access with `chmod 600`',
   },
   'key-file-corrupt': {
     happened: 'the key file is damaged',
-    hint: 'bring the key back from a backup: without it nobody can open the store',
+    hint: 'restore the key file from a backup; the store cannot be opened without it',
   },
   'key-file-unreadable': {
     happened: 'the key file cannot be read',
-    hint: 'see who owns it and what its permissions allow',
+    hint: "check the key file's owner and permissions",
   },
   'key-file-unwritable': {
     happened: 'the key file cannot be written',
-    hint: 'see who owns that folder; with XDG_CONFIG_HOME another one holds the keys',
+    hint: "check the owner of the key file's folder, or set XDG_CONFIG_HOME to store keys in another folder",
   },
   'unseal-shares': {
     happened:
-      'there are too few unseal shares, or some are not valid or do not open this store; or the key file is older than the last rekey',
-    mend: 'give the shares of the last rekey, one on each line',
+      'there are too few unseal shares, some shares are invalid or do not belong to this store, or the key file predates the last rekey',
+    mend: 'provide the shares from the most recent rekey, one per line',
   },
   'seal-version': {
-    happened: 'the seal of this store was written by a later version of Plenum',
-    mend: 'use that version of Plenum, or a later one',
+    happened: "the store's seal was written by a newer version of Plenum",
+    mend: 'upgrade Plenum to the version that wrote the seal, or later',
   },
   'seal-corrupt': {
-    happened: 'the part of the store that is needed to unseal it is damaged or missing',
+    happened: 'the data that is needed to unseal the store is damaged or missing',
     mend: 'restore the store from a backup',
   },
   'barrier-sealed': {
-    happened: 'the server is sealed, and has no keys to read its data',
-    mend: 'unseal it first',
+    happened: 'the server is sealed, so it cannot decrypt its data',
+    mend: 'unseal the server first',
   },
   'barrier-wrong-key': {
-    happened: 'this key does not open the store: it belongs to another store, or the store was altered',
-    mend: 'use the key of this store; if it is the right one, restore the store from a backup',
+    happened: 'the key cannot unseal the store, because it belongs to a different store or the store was modified',
+    mend: 'use the key that belongs to this store. If the key is correct, restore the store from a backup',
   },
   'barrier-version': {
-    happened: 'the encryption keys in the store were written by a later version of Plenum',
-    mend: 'use that version of Plenum, or a later one',
+    happened: "the store's encryption keys were written by a newer version of Plenum",
+    mend: 'upgrade Plenum to the version that wrote the keys, or later',
   },
   'barrier-corrupt': {
-    happened: 'an entry in the store was altered, moved or damaged, and the server does not return it',
+    happened: 'a record in the store was modified, moved or damaged, so the server does not return it',
     mend: 'restore the store from a backup',
   },
   'barrier-exhausted': {
     happened:
-      'the encryption key has been used as often as is safe, and the server could not store a new one. It can read, but not write',
+      'the encryption key has reached its safe usage limit, and the server could not store a new key. Reads still work, but writes fail',
     mend: 'check that the disk has free space, then restart the server',
   },
   'audit-write': {
     happened: 'an audit device cannot be opened or written to',
-    hint: 'the server refuses what it cannot audit: check that the folder exists, is yours and has free space',
+    hint: 'check that the audit log folder exists, is owned by you and has free space; the server rejects requests that it cannot audit',
   },
 }

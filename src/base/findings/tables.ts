@@ -1,15 +1,15 @@
-/** Makes the tables of `docs/errors.md` from the catalogue. Everything else on that page is written by hand. */
+/** Generates the tables in `docs/errors.md` from the catalogue. The rest of that page is not generated. */
 import { type Explanation, GROUPS } from './catalogue.ts'
 
 /**
- * Returns the page with new tables: each group has its table at the end of the section with its title. Headings and
- * notes stay as they are.
+ * Returns the page with regenerated tables. Each group's table goes at the end of the section whose heading matches the
+ * group's title. Headings and notes are unchanged.
  */
 export function withTables(page: string): string {
   const sections = page.split(/^(?=## )/m)
   const missing = GROUPS.filter(({ title }) => !sections.some((section) => titleOf(section) === title))
   if (missing.length > 0)
-    throw new Error(`the page lacks these headings: ${missing.map(({ title }) => title).join(', ')}`)
+    throw new Error(`the page is missing these headings: ${missing.map(({ title }) => title).join(', ')}`)
   const made = sections.map((section) => {
     const group = GROUPS.find(({ title }) => title === titleOf(section))
     return group === undefined ? section : `${notesOf(section)}\n\n${tableOf(group.codes)}\n\n`

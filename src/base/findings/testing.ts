@@ -1,36 +1,35 @@
-/** Wrong use of `plenum/testing`, the Vault server for tests. */
+/** Error codes for incorrect use of `plenum/testing`, the Vault server for tests. */
 export const TESTING = {
   'testing-hub': {
     happened:
-      '`plenum/testing`, the Vault server for tests, cannot find or read the `plenum.yaml` that a test gave it, or cannot set up its hub',
-    mend: 'correct each place that the message lists; a path is relative to the folder in which the test process runs, a URL made with `import.meta.url` to the file of the test',
+      'the test server (`plenum/testing`) cannot find or read the `plenum.yaml` that the test specified, or cannot set up the hub',
+    mend: "fix each problem listed in the message. A path is relative to the test process's working directory, and a URL built from `import.meta.url` is relative to the test file",
   },
   'testing-secrets': {
-    happened:
-      'a test gives its server a secret with an id or path that is not possible, or gives the same secret twice',
-    mend: 'correct the secret that the message names: a path is names joined by `/`, a connection has a type, and each secret is given once',
+    happened: 'a secret passed to the test server has an invalid id or path, or was passed twice',
+    mend: 'fix the secret shown in the message. A path must consist of names separated by `/`, a connection must have a type, and each secret must appear only once',
   },
   'testing-role': {
     happened:
-      'a test asks its server for a role that does not exist; without `hub` and `secrets` the server has no roles',
-    mend: 'use one of the roles that the message lists, or start the server with `hub` or `secrets`',
+      'a test requested a role that does not exist on the test server. A server that is started without `hub` or `secrets` has no roles',
+    mend: 'use one of the roles listed in the message, or start the server with `hub` or `secrets`',
   },
   'testing-clock': {
-    happened:
-      'a test moves the clock of its server by something that is not a duration, or sets it to something that is not a time',
-    mend: "move it by `'90s'`, `'1h30m'`, `'7d'` or a number of milliseconds; set it to a `Date`",
+    happened: "a test moved the test server's clock by an invalid duration, or set it to an invalid time",
+    mend: "use a duration such as `'90s'`, `'1h30m'`, `'7d'` or a number of milliseconds to move the clock, and a `Date` to set it",
   },
   'testing-failure': {
     happened:
-      'a test calls `failNext` with options that make no sense, such as a status below 400, or no failure at all',
-    mend: 'give a `status` from 400 to 599, or `breaks`, or `delayMs`; `times` is 1 or more',
+      'a test called `failNext` with invalid options, such as a status below 400 or options that specify no failure',
+    mend: 'set `status` (400 to 599), `breaks` or `delayMs`. `times` must be at least 1',
   },
   'testing-call': {
-    happened: '`plenum server test` got a line that is not one of its calls, or a call before `start`',
-    mend: 'send one of [the calls](testing.md#other-languages) as a line of JSON',
+    happened: '`plenum server test` received a line that is not a supported call, or received a call before `start`',
+    mend: 'send one of the [supported calls](testing.md#other-languages) as a single line of JSON',
   },
   'testing-audit': {
-    happened: 'a test asks for audit entries, but its server keeps none, or there were too many to keep',
-    mend: 'start the server without `audit: false`; call `clearAuditEntries` from time to time',
+    happened:
+      'a test requested audit entries, but the test server does not record them or has exceeded its limit on recorded entries',
+    mend: 'start the server without `audit: false`, and call `clearAuditEntries` periodically',
   },
 }

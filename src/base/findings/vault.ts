@@ -1,98 +1,101 @@
-/** Failed requests to any Vault, including the embedded server. */
+/** Error codes for failed requests to any Vault, including the embedded server. */
 export const VAULT = {
   'vault-unreachable': {
-    happened: 'Vault cannot be reached, or the connection broke',
-    mend: 'start the server, or correct the address: `VAULT_ADDR`, else that of the environment in `plenum.yaml`, which `-e` chooses',
-    hint: 'see that the server runs, and that a firewall or VPN lets you reach it',
+    happened: 'Vault cannot be reached, or the connection was lost',
+    mend: 'start the server, or fix the address. Plenum uses `VAULT_ADDR` if it is set, and otherwise the address in `plenum.yaml` for the environment selected with `-e`',
+    hint: 'check that the server is running, and that a firewall or VPN is not blocking it',
   },
   'vault-timeout': {
-    happened: 'Vault did not answer in time',
-    hint: 'check the server, or allow more time with VAULT_CLIENT_TIMEOUT',
+    happened: 'Vault did not respond in time',
+    hint: 'check the server, or increase VAULT_CLIENT_TIMEOUT',
   },
   'vault-tls': {
-    happened: 'the TLS handshake failed, or only one side speaks TLS',
-    mend: 'name the CA of the server with `ca_cert` in `plenum.yaml` or with `VAULT_CACERT`; the message says when the fault is another: a name, a date, a client certificate',
-    hint: 'in plenum.yaml, check `address`, `ca_cert`, `client_cert` and `client_key` of the environment; VAULT_ADDR, VAULT_CACERT and similar variables win',
+    happened: 'the TLS handshake failed, or only one of the client and the server uses TLS',
+    mend: "specify the server's CA with `ca_cert` in `plenum.yaml` or with `VAULT_CACERT`. If the cause is a host name, validity period or client certificate instead, the message says so",
+    hint: "check the environment's `address`, `ca_cert`, `client_cert` and `client_key` in plenum.yaml; VAULT_ADDR, VAULT_CACERT and similar variables take precedence",
   },
   'vault-sealed': {
     happened: 'Vault is sealed: it is running, but cannot read its data',
-    hint: "ask Vault's administrator to unseal it, or run `vault operator unseal` if that is you; the server of `plenum up` unseals itself when it restarts",
+    hint: 'run `vault operator unseal`, or ask the Vault administrator to do so; a server started by `plenum up` unseals itself on restart',
   },
   'vault-uninitialized': {
-    happened: 'this Vault was never initialised, and has no data yet',
-    hint: 'initialise it first: `plenum up` does it for the embedded server, `vault operator init` for a real one',
+    happened: 'Vault has not been initialised, so it has no data yet',
+    hint: 'initialise Vault: run `plenum up` for the embedded server, or `vault operator init` for any other server',
   },
   'vault-denied': {
-    happened: '403: there is no token, it is no longer valid, or its policies do not allow this',
-    hint: '`plenum whoami` shows whether your login is valid, where it comes from, and its roles\nif it has expired, run `plenum login`, or replace VAULT_TOKEN if that is set',
+    happened:
+      'Vault responded with 403: the token is missing or no longer valid, or its policies do not allow the request',
+    hint: 'run `plenum whoami` to check your login, its source and its roles\nif the login has expired, run `plenum login`, or replace VAULT_TOKEN if it is set',
   },
   'vault-bad-request': {
     happened:
-      '400: Vault refuses the request, for example because a parameter is wrong, a mount already exists, or the credentials of a login are not valid',
-    mend: 'correct what the text of Vault names, at the end of the message',
+      'Vault responded with 400: the request was rejected, for example because of an invalid parameter, a mount that already exists, or invalid login credentials',
+    mend: "fix the problem described in Vault's error, which is at the end of the message",
   },
   'vault-not-found': {
-    happened: '404: Vault has no such mount or path',
-    mend: 'check the mount and the path; `plenum apply` creates the mount that `plenum.yaml` names',
-    hint: '`plenum apply` makes the KV version 2 mount that plenum.yaml names',
+    happened: 'Vault responded with 404: the mount or path does not exist',
+    mend: 'check the mount and path. Run `plenum apply` to create the mount that is declared in `plenum.yaml`',
+    hint: 'run `plenum apply` to create the KV version 2 mount that is declared in plenum.yaml',
   },
   'vault-no-field': {
     happened:
-      'a program needs a secret that does not exist or is deleted, or a field that the secret does not have as text',
-    mend: 'write the secret or the field that the message names, or correct the name in the program',
+      'a program requested a secret that does not exist or was deleted, or a field that is missing or is not a string',
+    mend: 'write the secret or field shown in the message, or fix the name in the program',
   },
   'vault-cas-mismatch': {
-    happened: 'somebody else has changed the entry in the meantime; it was not overwritten',
-    mend: 'run it again: Plenum then reads the new version',
+    happened: 'someone else changed the entry after Plenum read it, so it was not overwritten',
+    mend: 'run the command again to use the latest version of the entry',
   },
   'vault-unsupported': {
-    happened: '405: this secrets engine does not support the operation',
-    mend: 'check that the mount is KV version 2, with `vault secrets list -detailed`',
+    happened: 'Vault responded with 405: the secrets engine does not support the operation',
+    mend: 'run `vault secrets list -detailed` to check that the mount is KV version 2',
   },
   'vault-no-namespace': {
-    happened: 'the server has no namespace of this name',
-    mend: 'correct `VAULT_NAMESPACE`, or `namespace` of the environment in `plenum.yaml`',
+    happened: 'the specified namespace does not exist on the server',
+    mend: "fix `VAULT_NAMESPACE`, or the environment's `namespace` in `plenum.yaml`",
   },
   'vault-namespace-ignored': {
     happened:
-      "a namespace is set, and HashiCorp Vault's community edition ignores it; only a warning for a hub that is already in its root namespace",
-    mend: 'unset `VAULT_NAMESPACE`, and remove `namespace` of the environment from `plenum.yaml`',
+      'a namespace is set, but the community edition of HashiCorp Vault ignores namespaces. This is only a warning if the hub already exists in the root namespace',
+    mend: "unset `VAULT_NAMESPACE`, and remove the environment's `namespace` from `plenum.yaml`",
   },
   'vault-versions-expire': {
-    happened: '`delete_version_after` of the mount or of an entry makes Vault delete entries, or has deleted them',
-    mend: 'set it to `0s`, then undelete the newest version of each entry, which also clears its date',
+    happened:
+      '`delete_version_after` is set on the mount or on an entry, so Vault will delete entries or has already deleted them',
+    mend: "set `delete_version_after` to `0s`, then undelete the latest version of each entry, which also clears the version's deletion time",
   },
   'vault-too-large': {
-    happened: 'the request or the answer is larger than a limit allows; the message has the size and the limit',
+    happened: 'the request or response exceeds a size limit. The message shows the size and the limit',
     mend: 'make the value smaller, or raise the limit',
   },
   'vault-rate-limited': {
-    happened: '429: Vault accepts no more requests for now, and retries did not help',
+    happened: 'Vault responded with 429: it is rate limiting requests, and the retries also failed',
     mend: 'wait, or raise the quota',
   },
   'vault-server': {
     happened:
-      'Vault has a problem: it answers with 5xx, also after retries; or its cluster had no active node for 30 s; or a node is behind its cluster',
-    mend: 'read the reason in the log of the server; in a cluster, most of the nodes have to run',
-    hint: 'the embedded server says why in .plenum/server.log, or in the terminal where `plenum up` runs; for a cluster, run `plenum cluster status`, and see whether a disk is full',
+      'Vault kept responding with a 5xx status after retries, its cluster had no active node for 30 s, or a node is lagging behind the cluster',
+    mend: "check the server's log for the cause. In a cluster, a majority of the nodes must be running",
+    hint: 'for the embedded server, check .plenum/server.log or the terminal where `plenum up` is running; for a cluster, run `plenum cluster status` and check for a full disk',
   },
   'vault-malformed-answer': {
-    happened: 'the server at this address does not answer like a Vault',
-    mend: 'correct the address: `VAULT_ADDR`, else that of the environment in `plenum.yaml`',
-    hint: 'the address is VAULT_ADDR, else that of the environment in plenum.yaml (-e chooses it)',
+    happened: 'the server at this address did not return a valid Vault response',
+    mend: "fix the address. Plenum uses `VAULT_ADDR` if it is set, and otherwise the environment's address in `plenum.yaml`",
+    hint: "check VAULT_ADDR or, if it is unset, the environment's address in plenum.yaml (select the environment with -e)",
   },
   'vault-setting': {
-    happened: 'a setting cannot be used, such as a `VAULT_*` variable, an address, a certificate file or a token file',
-    mend: 'correct or unset the setting that the message names: an address is an http or https URL, a certificate is a PEM file, and a token is one line',
+    happened:
+      'a Vault client setting is invalid, such as a `VAULT_*` variable, an address, a certificate file or a token file',
+    mend: 'fix or unset the setting shown in the message. An address must be an http or https URL, a certificate must be a PEM file, and a token must be a single line',
   },
   'vault-credentials': {
     happened:
-      'a program created a `VaultClient` without credentials, with half of an AppRole, or with two kinds of credentials',
-    mend: 'give `roleId` and `secretId`, or `token`, or `tokens`; check that the variables with these values are set',
+      'a program created a `VaultClient` with no credentials, with only one of `roleId` and `secretId`, or with two kinds of credentials',
+    mend: 'pass exactly one of `token`, `tokens`, or both `roleId` and `secretId`. Check that the variables that provide these values are set',
   },
   'vault-path': {
     happened:
-      'a path or name cannot be used in a request, because it is empty, begins or ends with `/`, or contains `//`, `.` or `..`',
-    mend: 'write names with single slashes between them',
+      'a path or name cannot be used in a request, because it is empty, starts or ends with `/`, or contains `//` or a `.` or `..` segment',
+    mend: 'use names separated by single slashes',
   },
 }

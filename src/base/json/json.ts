@@ -1,14 +1,18 @@
 /**
- * JSON as the server needs it: numbers keep their text, limits hold while reading, keys cannot reach a prototype.
+ * JSON for the embedded server: numbers keep their original text, limits are enforced while parsing, and keys cannot
+ * pollute a prototype.
  *
- * Invariant: `stringifyJson(parseJson(text))` equals `text` but for white space, escapes, duplicate keys (the last
- * wins) and the place of keys that are whole numbers (first, in their order, as in every JavaScript object), so a
- * client gets back `1.10` and `12345678901234567890` as it wrote them.
+ * Invariant: `stringifyJson(parseJson(text))` equals `text`, so a client gets back `1.10` and `12345678901234567890`
+ * exactly as it wrote them. The only exceptions are whitespace, escapes, duplicate keys (the last one wins) and integer
+ * keys, which move to the front in ascending order as in any JavaScript object.
  *
- * This file is the contract; `parse.ts` and `stringify.ts` implement it.
+ * This file defines the types. `parse.ts` and `stringify.ts` contain the implementation.
  */
 
-/** A number whose text JavaScript's own number would change (`1.10`, `1e3`, `12345678901234567890`). */
+/**
+ * A number that keeps its original text, because converting it to a JavaScript number would change it (`1.10`, `1e3`,
+ * `12345678901234567890`).
+ */
 export class ExactNumber {
   readonly text: string
   constructor(text: string) {
@@ -16,15 +20,16 @@ export class ExactNumber {
   }
 }
 
-/** Objects made by the parser have no prototype: `__proto__` and `constructor` are ordinary keys (S55). */
+/** Parsed objects have no prototype, so `__proto__` and `constructor` are ordinary keys (S55). */
 export interface JsonObject {
   [key: string]: JsonValue
 }
 export type JsonValue = null | boolean | string | number | ExactNumber | RawJson | JsonValue[] | JsonObject
 
 /**
- * A JSON value kept as text, for stored documents that travel from disk to the answer unchanged. `stringifyJson` writes
- * the text as it is; whoever must look inside (audit) calls `value()`, which parses once and remembers.
+ * An unparsed JSON value, for stored documents that go from disk to the response unchanged. `stringifyJson` outputs the
+ * text verbatim. Code that needs the contents, such as the audit log, calls `value()`, which parses the text once and
+ * caches the result.
  */
 export class RawJson {
   readonly text: string
@@ -40,19 +45,21 @@ export class RawJson {
   }
 }
 
-/** Vault's own limits from 1.20 on, plus a cap on the number of values. Counted while reading. */
+/**
+ * The limits that are enforced while parsing: those of Vault 1.20 and later, plus a cap on the total number of values.
+ */
 export interface JsonLimits {
-  /** Nesting of objects and arrays. Default 300. */
+  /** The maximum nesting depth of objects and arrays. Default 300. */
   readonly depth: number
-  /** Bytes of one string or key, as UTF-8. Default 1 MiB. */
+  /** The maximum size of a string or key, in UTF-8 bytes. Default 1 MiB. */
   readonly stringBytes: number
-  /** Characters of one number. Default 1,000. */
+  /** The maximum number of characters in a number. Default 1,000. */
   readonly numberLength: number
-  /** Entries of one object. Default 10,000. */
+  /** The maximum number of entries in an object. Default 10,000. */
   readonly objectEntries: number
-  /** Elements of one array. Default 10,000. */
+  /** The maximum number of elements in an array. Default 10,000. */
   readonly arrayElements: number
-  /** Values of any kind in the whole document. Default 100,000. */
+  /** The maximum number of values in the whole document. Default 100,000. */
   readonly values: number
 }
 
@@ -65,7 +72,7 @@ export const DEFAULT_JSON_LIMITS: JsonLimits = {
   values: 100_000,
 }
 
-/** The text is not JSON. The message names the offset and what was expected, never what stood there (S10). */
+/** Thrown for invalid JSON. The message includes the offset and what was expected, but never quotes the input (S10). */
 export class JsonSyntaxError extends Error {
   readonly code = 'json-syntax'
   readonly offset: number
@@ -75,7 +82,7 @@ export class JsonSyntaxError extends Error {
   }
 }
 
-/** The text is beyond one of the limits. */
+/** Thrown when the input exceeds one of the `JsonLimits`. */
 export class JsonLimitError extends Error {
   readonly code = 'json-limit'
   readonly limit: keyof JsonLimits

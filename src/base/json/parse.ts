@@ -1,10 +1,11 @@
 /**
- * The JSON parser (RFC 8259, nothing more): one pass over the characters, limits counted on the way (S9).
+ * A strict, single-pass JSON parser (RFC 8259) that enforces limits while it reads (S9).
  *
- * Invariant: no more is built than the limits allow, whatever the text holds, and nesting costs heap, never stack.
- * Errors name an offset and what was expected there, never what stood there (S10).
+ * Invariant: no input can make the parser allocate more than the limits allow, and nesting uses the heap instead of the
+ * call stack. Errors include the offset and what was expected, but never quote the input (S10).
  *
- * A number stays a JavaScript number where its text is the one JavaScript would write, else it is an `ExactNumber`.
+ * A number is returned as a JavaScript number if JavaScript would format it the same way, and as an `ExactNumber`
+ * otherwise.
  */
 import { byteLength } from './byte-length.ts'
 import {
@@ -22,7 +23,7 @@ export function parseJson(text: string, limits: JsonLimits = DEFAULT_JSON_LIMITS
   return new JsonParser(text, limits).document()
 }
 
-/** A container that is still open. */
+/** An object or array whose closing bracket has not been read yet. */
 type Frame =
   | { readonly kind: 'object'; readonly parent: Frame | undefined; readonly of: JsonObject; key: string; count: number }
   | { readonly kind: 'array'; readonly parent: Frame | undefined; readonly of: JsonValue[] }
@@ -39,7 +40,7 @@ const CLOSE_OBJECT = 0x7d
 const OPEN_ARRAY = 0x5b
 const CLOSE_ARRAY = 0x5d
 
-/** After a backslash: the character code it stands for. */
+/** Maps the character code after a backslash to the character that the escape represents. */
 const ESCAPES: ReadonlyMap<number, string> = new Map([
   [QUOTE, '"'],
   [BACKSLASH, '\\'],
@@ -51,10 +52,13 @@ const ESCAPES: ReadonlyMap<number, string> = new Map([
   [0x74, '\t'],
 ])
 
-/** In characters: shorter ones are read faster by the letter. */
+/**
+ * The length from which a string with escapes is passed to `JSON.parse`. Shorter strings are faster to decode character
+ * by character.
+ */
 const LONG_STRING = 256
 
-/** Digits that a JavaScript number holds whatever they are. */
+/** Any integer with up to this many digits fits exactly in a JavaScript number. */
 const SAFE_DIGITS = 15
 
 class JsonParser {
@@ -73,17 +77,17 @@ class JsonParser {
   document(): JsonValue {
     for (;;) {
       const started = this.#start()
-      // A container with something in it was opened: its first value comes next.
+      // A non-empty object or array was opened, so read its first value next.
       if (started === undefined) continue
       const done = this.#attach(started)
       if (done !== undefined) return done
     }
   }
 
-  /** Reads a scalar or an empty container, or opens a container and gives `undefined`. */
+  /** Reads and returns a scalar or an empty container. For a non-empty container, opens it and returns `undefined`. */
   #start(): JsonValue | undefined {
     this.#values += 1
-    if (this.#values > this.#limits.values) throw this.#beyond('values', 'number of values')
+    if (this.#values > this.#limits.values) throw this.#limitError('values', 'number of values')
     const code = this.#next()
     switch (code) {
       case QUOTE:
@@ -130,7 +134,10 @@ class JsonParser {
     return undefined
   }
 
-  /** Puts a value where it belongs, and closes what ends with it. Gives the document when that is complete. */
+  /**
+   * Adds a value to the open container, and closes any containers that end after it. Returns the document once it is
+   * complete.
+   */
   #attach(start: JsonValue): JsonValue | undefined {
     let value = start
     for (;;) {
@@ -148,19 +155,19 @@ class JsonParser {
     }
   }
 
-  /** Gives the comma or the bracket behind it. */
+  /** Appends a value to an array, and returns the character code of the comma or bracket that follows it. */
   #element(array: JsonValue[], value: JsonValue): number {
-    if (array.length >= this.#limits.arrayElements) throw this.#beyond('arrayElements', 'array element count')
+    if (array.length >= this.#limits.arrayElements) throw this.#limitError('arrayElements', 'array element count')
     array.push(value)
     const code = this.#next()
     if (code !== COMMA && code !== CLOSE_ARRAY) throw this.#expected('"," or "]"')
     return code
   }
 
-  /** Gives the comma or the brace behind it. */
+  /** Adds a value to an object, and returns the character code of the comma or brace that follows it. */
   #entry(frame: Frame & { readonly kind: 'object' }, value: JsonValue): number {
     frame.count += 1
-    if (frame.count > this.#limits.objectEntries) throw this.#beyond('objectEntries', 'object entry count')
+    if (frame.count > this.#limits.objectEntries) throw this.#limitError('objectEntries', 'object entry count')
     frame.of[frame.key] = value
     const code = this.#next()
     if (code !== COMMA && code !== CLOSE_OBJECT) throw this.#expected('"," or "}"')
@@ -169,11 +176,11 @@ class JsonParser {
 
   #end(value: JsonValue): JsonValue {
     this.#next()
-    if (this.#at < this.#text.length) throw this.#expected('the end of the text')
+    if (this.#at < this.#text.length) throw this.#expected('the end of the input')
     return value
   }
 
-  /** A key and its colon. */
+  /** Reads a key and the colon after it. */
   #key(): string {
     if (this.#next() !== QUOTE) throw this.#expected('a key in double quotes')
     const key = this.#string()
@@ -182,7 +189,7 @@ class JsonParser {
     return key
   }
 
-  /** Skips white space; the code of what follows, NaN at the end of the text. */
+  /** Skips whitespace and returns the next character code, or NaN at the end of the input. */
   #next(): number {
     for (;;) {
       const code = this.#text.charCodeAt(this.#at)
@@ -202,18 +209,21 @@ class JsonParser {
         return this.#measured(text.slice(start, at))
       }
       if (code === BACKSLASH) return this.#escaped(start, at)
-      // Also true for NaN, which is the end of the text.
-      if (!(code >= 0x20)) throw this.#expected('a character of a string, or its closing quote', at)
+      // The condition is also true for NaN, which means the end of the input.
+      if (!(code >= 0x20)) throw this.#expected('a string character or a closing quote', at)
       at += 1
     }
   }
 
-  /** The rest of a string that holds escapes, from the first one on. */
+  /** Reads a string that contains escapes. `firstEscape` is the offset of the first backslash. */
   #escaped(start: number, firstEscape: number): string {
-    return this.#escapedAtOnce(start, firstEscape) ?? this.#escapedByLetter(start, firstEscape)
+    return this.#escapedAtOnce(start, firstEscape) ?? this.#escapedByCharacter(start, firstEscape)
   }
 
-  /** A long one the runtime reads in one go: by the letter, a body full of escapes would hold up everybody else (S9). */
+  /**
+   * Decodes a long string with `JSON.parse`, because decoding many escapes one by one would block other requests (S9).
+   * Returns undefined if the string is short or invalid.
+   */
   #escapedAtOnce(start: number, firstEscape: number): string | undefined {
     const text = this.#text
     let end = firstEscape
@@ -229,13 +239,13 @@ class JsonParser {
       this.#at = end + 1
       return this.#measured(value)
     } catch (error) {
-      // Read again by the letter, which says where it is wrong.
+      // Fall back to decoding character by character, which reports the offset of the error.
       if (error instanceof SyntaxError) return undefined
       throw error
     }
   }
 
-  #escapedByLetter(start: number, firstEscape: number): string {
+  #escapedByCharacter(start: number, firstEscape: number): string {
     const text = this.#text
     let out = text.slice(start, firstEscape)
     let at = firstEscape
@@ -254,14 +264,14 @@ class JsonParser {
           at += 6
         } else {
           const escape = ESCAPES.get(letter)
-          if (escape === undefined) throw this.#expected('an escape', at + 1)
+          if (escape === undefined) throw this.#expected('an escape sequence', at + 1)
           out += escape
           at += 2
         }
         plain = at
         continue
       }
-      if (!(code >= 0x20)) throw this.#expected('a character of a string, or its closing quote', at)
+      if (!(code >= 0x20)) throw this.#expected('a string character or a closing quote', at)
       at += 1
     }
   }
@@ -278,8 +288,8 @@ class JsonParser {
 
   #measured(value: string): string {
     const limit = this.#limits.stringBytes
-    // A UTF-16 unit is at most three bytes of UTF-8.
-    if (value.length * 3 > limit && byteLength(value) > limit) throw this.#beyond('stringBytes', 'string length')
+    // A UTF-16 code unit takes at most three bytes in UTF-8, so short strings do not need to be measured.
+    if (value.length * 3 > limit && byteLength(value) > limit) throw this.#limitError('stringBytes', 'string length')
     return value
   }
 
@@ -298,14 +308,14 @@ class JsonParser {
       at = this.#digits(sign === MINUS || sign === 0x2b ? at + 2 : at + 1)
     }
     this.#at = at
-    if (at - start > this.#limits.numberLength) throw this.#beyond('numberLength', 'number length')
+    if (at - start > this.#limits.numberLength) throw this.#limitError('numberLength', 'number length')
     const token = text.slice(start, at)
     const value = Number(token)
     if (at === whole && whole - digits <= SAFE_DIGITS && value !== 0) return value
     return String(value) === token ? value : new ExactNumber(token)
   }
 
-  /** One digit or more. Gives where they end. */
+  /** Reads one or more digits and returns the offset after the last one. */
   #digits(from: number): number {
     let at = from
     while (isDigit(this.#text.charCodeAt(at))) at += 1
@@ -321,21 +331,21 @@ class JsonParser {
 
   #deeper(): void {
     this.#depth += 1
-    if (this.#depth > this.#limits.depth) throw this.#beyond('depth', 'depth')
+    if (this.#depth > this.#limits.depth) throw this.#limitError('depth', 'depth')
   }
 
-  /** Behind the closing bracket of an empty container. */
+  /** Consumes the closing bracket of an empty container. */
   #leave(): void {
     this.#at += 1
     this.#depth -= 1
   }
 
   #expected(what: string, at: number = this.#at): JsonSyntaxError {
-    const ends = at >= this.#text.length ? ', where the text ends' : ''
+    const ends = at >= this.#text.length ? ' (end of input)' : ''
     return new JsonSyntaxError(`expected ${what} at offset ${at}${ends}`, at)
   }
 
-  #beyond(limit: keyof JsonLimits, what: string): JsonLimitError {
+  #limitError(limit: keyof JsonLimits, what: string): JsonLimitError {
     return new JsonLimitError(limit, `exceeded maximum ${what} of ${this.#limits[limit]}`)
   }
 }

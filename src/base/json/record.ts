@@ -1,6 +1,7 @@
 /**
- * A small document that Plenum wrote itself, or somebody damaged: its members, `undefined` for what is no object. Without
- * the limits and exact numbers that what clients send needs.
+ * Parses a small JSON document that Plenum wrote, and returns its fields. Returns `undefined` if the document is
+ * damaged or is not an object. Unlike `parseJson`, which is for client input, it has no limits and does not preserve
+ * exact numbers.
  */
 export function parseRecord(text: string): Readonly<Record<string, unknown>> | undefined {
   try {
@@ -11,7 +12,7 @@ export function parseRecord(text: string): Readonly<Record<string, unknown>> | u
   }
 }
 
-/** The members of a value of unknown shape. Empty if it is not an object. */
+/** Returns the fields of a value of unknown type, or an empty record if the value is not an object. */
 export function fieldsIn(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {}
 }

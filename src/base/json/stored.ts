@@ -1,12 +1,21 @@
-/** Parses large JSON files that Plenum wrote, with memory in proportion to their size even if somebody replaced them. */
+/**
+ * Parses large JSON files that Plenum wrote. Memory use stays proportional to the file size, even if a file was
+ * tampered with.
+ */
 import { z } from 'zod'
 
-/** Plenum writes at most one object, array or comma in eight characters. `[{},{},…]` takes 20 times its size. */
+/**
+ * Plenum's files have at most one object, array or comma per eight characters. Denser input such as `[{},{},…]` takes
+ * 20 times its size in memory.
+ */
 const MIN_CHARACTERS_PER_VALUE = 8
-/** Small files may be denser. */
+/** An extra allowance of values, so that small files can be denser. */
 const SPARE_VALUES = 100_000
 
-/** Undefined if the text is not JSON, or is too dense to be one of Plenum's files. */
+/**
+ * Parses a stored file. Returns undefined if it is not valid JSON, or has too many values for its size to have been
+ * written by Plenum.
+ */
 export function parseStoredJson(text: string): unknown {
   let left = text.length / MIN_CHARACTERS_PER_VALUE + SPARE_VALUES
   for (const opening of ['{', '[', ','])
@@ -20,7 +29,9 @@ export function parseStoredJson(text: string): unknown {
   }
 }
 
-/** Like `z.array`, but stops at the first invalid item. `z.array` builds an issue for each, at a kilobyte apiece. */
+/**
+ * Like `z.array`, but stops at the first invalid item. `z.array` creates an issue of about 1 KB for every invalid item.
+ */
 export function listOf<T>(item: z.ZodType<T>): z.ZodType<T[]> {
   return z.custom<unknown[]>(Array.isArray).transform((items, context) => {
     const list: T[] = []

@@ -1,16 +1,16 @@
 /**
- * JSON values as text, without white space.
+ * Serialises JSON values without whitespace.
  *
- * It walks as deep as the value is: the parser's limit on nesting is what keeps that within the stack.
+ * The implementation is recursive, and relies on the parser's depth limit to avoid a stack overflow.
  */
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from './json.ts'
 
-/** Longer strings are quicker through the built-in function. */
+/** `JSON.stringify` is faster for strings longer than this. */
 const MAX_SCANNED_LENGTH = 40
-/** So are longer lists of strings alone. */
+/** `JSON.stringify` is faster for arrays of strings with more elements than this. */
 const LONG = 64
 
-/** @throws {RangeError} for a number that JSON has no text for (NaN, Infinity): no request can make one. */
+/** @throws {RangeError} for NaN and Infinity, which JSON cannot represent. A request can never produce these values. */
 export function stringifyJson(value: JsonValue): string {
   if (typeof value === 'string') return quoted(value)
   if (typeof value === 'number') return numberText(value)
@@ -21,7 +21,7 @@ export function stringifyJson(value: JsonValue): string {
 }
 
 function numberText(value: number): string {
-  if (!Number.isFinite(value)) throw new RangeError('a number without a JSON text')
+  if (!Number.isFinite(value)) throw new RangeError('cannot represent NaN or Infinity in JSON')
   return String(value)
 }
 
@@ -42,7 +42,10 @@ function objectText(object: JsonObject): string {
   return `${out}}`
 }
 
-/** The built-in function escapes control characters and lone surrogates as JSON wants it; short plain text needs none. */
+/**
+ * Quotes a string. Short strings that need no escaping take a fast path. All others go through `JSON.stringify`, which
+ * escapes control characters and lone surrogates.
+ */
 function quoted(text: string): string {
   if (text.length > MAX_SCANNED_LENGTH) return JSON.stringify(text)
   for (let at = 0; at < text.length; at += 1) {

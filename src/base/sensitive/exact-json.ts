@@ -1,14 +1,16 @@
 /**
- * Reads and writes JSON without changing its numbers. JavaScript would write `1.0`, `1e3` or `12345678901234567890`
- * differently, and tasks would notice: Python distinguishes `1.0` from `1`.
+ * Reads and writes JSON without changing its numbers. JavaScript would reformat `1.0`, `1e3` or `12345678901234567890`,
+ * which affects Airflow tasks because Python distinguishes `1.0` from `1`.
  *
- * Such a number becomes an `ExactNumber` object. The type `Json` does not mention it, because only callers that ask for
- * exact numbers get one.
+ * These numbers are parsed as `ExactNumber` objects. The `Json` type does not include `ExactNumber`, because only
+ * callers that request exact numbers receive one.
  */
 import { DEFAULT_JSON_LIMITS, ExactNumber, type JsonValue, parseJson, stringifyJson } from '../json/index.ts'
 
 const UNLIMITED = Number.POSITIVE_INFINITY
-/** Callers have already limited the size of the text. The depth is limited here, because writing is recursive. */
+/**
+ * Only the depth is limited, because serialisation is recursive. Callers have already limited the size of the input.
+ */
 const LIMITS = {
   depth: DEFAULT_JSON_LIMITS.depth,
   stringBytes: UNLIMITED,
@@ -23,17 +25,20 @@ export function parseExactJson(text: string): Json {
   return parseJson(text, LIMITS) as Json
 }
 
-/** Writes JSON as JSON.stringify does, but an `ExactNumber` with its original text. */
+/** Like `JSON.stringify`, but writes each `ExactNumber` with its original text. */
 export function exactJsonText(value: Json): string {
   return holdsExactNumber(value) ? stringifyJson(value as JsonValue) : JSON.stringify(value)
 }
 
-/** Returns the text of an `ExactNumber`; undefined for everything else, also for plain numbers. */
+/** Returns the original text of an `ExactNumber`, or undefined for any other value, including a plain number. */
 export function exactNumberText(value: unknown): string | undefined {
   return value instanceof ExactNumber ? value.text : undefined
 }
 
-/** Returns the same text for equal numbers: `1.5` for `1.50`, and `1` for `1.0`. An integer keeps all of its digits. */
+/**
+ * Normalises a number so that equal numbers have the same text: `1.50` becomes `1.5`, and `1.0` becomes `1`. Large
+ * integers keep all of their digits.
+ */
 function canonicalNumber(text: string): string {
   const value = Number(text)
   const isRounded = !Number.isFinite(value) || (/^-?\d+$/.test(text) && !Number.isSafeInteger(value))
@@ -47,7 +52,7 @@ function holdsExactNumber(value: unknown): boolean {
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
-/** JSON text with object keys in code-unit order, so that equal values have equal text. */
+/** Serialises a value with its object keys sorted by code unit, so that equal values produce the same string. */
 export function canonicalJson(value: Json): string {
   const number = exactNumberText(value)
   if (number !== undefined) return canonicalNumber(number)
@@ -60,7 +65,7 @@ export function canonicalJson(value: Json): string {
   return JSON.stringify(value)
 }
 
-/** Compares by content, whatever the order of keys. Not in constant time. */
+/** Checks whether two values are equal, ignoring key order. The comparison is not constant-time. */
 export function isSameJson(a: Json | undefined, b: Json | undefined): boolean {
   return a === undefined || b === undefined ? a === b : canonicalJson(a) === canonicalJson(b)
 }

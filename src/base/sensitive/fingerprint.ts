@@ -1,20 +1,21 @@
 /**
- * Fingerprints: HMAC-SHA-256 of a JSON value under a key made for one comparison and then forgotten.
+ * A fingerprint is the HMAC-SHA-256 of a JSON value, using a key that is generated for one comparison and then
+ * discarded.
  *
- * Two values have one fingerprint exactly when they are the same JSON (object keys in any order; `1` and `1.0` are one
- * number, `1` and `"1"` are not). Outside the run that made the key a fingerprint means nothing, so a plan may hold
- * fingerprints and never values.
+ * Two values have the same fingerprint if and only if they are equal as JSON. Key order is ignored, and `1` equals
+ * `1.0` but not `"1"`. A fingerprint is meaningless outside the run that generated the key, so a plan can safely
+ * contain fingerprints instead of values.
  */
 import { createHmac, randomBytes } from 'node:crypto'
 import { canonicalJson, type Json } from './exact-json.ts'
 import { Sensitive } from './sensitive.ts'
 
-/** 64 hexadecimal digits; comparable with `===` inside one run. */
+/** 64 hexadecimal digits. Fingerprints from the same run can be compared with `===`. */
 export type Fingerprint = string & { readonly __fingerprint: never }
 
 export type FingerprintKey = Sensitive<Buffer>
 
-/** A fresh 32-byte key, from the system's generator unless a test brings its own bytes. */
+/** Creates a random 32-byte key. Tests can pass their own bytes. */
 export function fingerprintKey(bytes: Buffer = randomBytes(32)): FingerprintKey {
   return new Sensitive(bytes)
 }

@@ -1,6 +1,6 @@
 /**
- * Secret values in memory: `Sensitive` refuses to be printed; fingerprints compare such values, and `redactor` removes
- * them from text.
+ * Handling of secret values in memory. `Sensitive` prevents a value from being printed, fingerprints compare values
+ * without exposing them, and `redactor` removes them from text.
  */
 export { canonicalJson, exactJsonText, exactNumberText, isSameJson, parseExactJson } from './exact-json.ts'
 export { type Fingerprint, type FingerprintKey, fingerprint, fingerprintKey } from './fingerprint.ts'

@@ -1,11 +1,11 @@
 /**
- * A value that refuses to be printed, serialised or compared loosely.
+ * A wrapper that prevents a secret from being accidentally printed, serialised or loosely compared.
  *
- * Invariant: the only way out is `reveal()`, a name one can search for. Printing, JSON, string concatenation and
- * `util.inspect` all give `[sensitive]`.
+ * Invariant: the value can only be read with `reveal()`, which is easy to search for. Printing, JSON, string
+ * concatenation and `util.inspect` all produce `[sensitive]`.
  *
- * It does not erase memory: JavaScript strings cannot be overwritten. Key bytes are Buffers and belong to
- * `server/seal`, which zeroes them.
+ * The wrapper does not erase memory, because JavaScript strings cannot be overwritten. Encryption keys are Buffers that
+ * `server/seal` owns and zeroes.
  */
 
 const MASK = '[sensitive]'
@@ -17,12 +17,12 @@ export class Sensitive<T> {
     this.#value = value
   }
 
-  /** The value itself. Each call is a place where a secret may leak: keep them few. */
+  /** Returns the secret value. Every call is a potential leak, so use it sparingly. */
   reveal(): T {
     return this.#value
   }
 
-  /** A new secret derived from this one, without naming the value in between. */
+  /** Derives a new secret from this one without calling `reveal()`. */
   map<U>(change: (value: T) => U): Sensitive<U> {
     return new Sensitive(change(this.#value))
   }
@@ -38,7 +38,7 @@ export class Sensitive<T> {
 
 Object.defineProperty(Sensitive.prototype, Symbol.for('nodejs.util.inspect.custom'), { value: () => MASK })
 
-/** Wraps a value. Reads better than `new` in literals. */
+/** Shorthand for `new Sensitive(value)`. */
 export function sensitive<T>(value: T): Sensitive<T> {
   return new Sensitive(value)
 }

@@ -1,6 +1,6 @@
 /**
- * Makes text from elsewhere safe to print on a terminal. Control characters, and marks that reorder text, have no
- * effect there, because they are shown as code points.
+ * Makes untrusted text safe to print in a terminal, by replacing control characters and text-direction marks with their
+ * code points.
  */
 export function visible(text: string): string {
   return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu, (character) => {

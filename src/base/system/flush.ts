@@ -1,6 +1,8 @@
 import { closeSync, fsyncSync, openSync } from 'node:fs'
 
-/** Waits until a file or folder is on the disk. A new or renamed file survives a crash only once its folder is flushed. */
+/**
+ * Flushes a file or folder to disk. A new or renamed file is only crash-safe after its folder has also been flushed.
+ */
 export function flush(path: string, kind: 'file' | 'folder'): void {
   const descriptor = openSync(path, kind === 'file' ? 'r+' : 'r')
   try {

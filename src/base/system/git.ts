@@ -1,13 +1,17 @@
 /**
- * Reads a git repository without running its code. A repository that arrives as an archive brings its own `.git`, whose
- * configuration can name programs: a file system monitor, hooks, filters, a pager, a signature verifier, a transport.
+ * Reads a git repository without running any code from it. A repository that was unpacked from an archive has its own
+ * `.git` configuration, which can specify programs to run: a file system monitor, hooks, filters, a pager, a signature
+ * verifier or a transport.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { installed } from './programs.ts'
 
-/** The subcommands that the safeguards cover. Before adding one, look up in git-config(1) which programs it can start. */
+/**
+ * The git subcommands that are safe to run in an untrusted repository. Before you add one, check in git-config(1) which
+ * programs it can start.
+ */
 export type GitCommand =
   | 'cat-file'
   | 'check-ignore'
@@ -23,13 +27,13 @@ export type GitCommand =
 export interface GitOptions {
   readonly cwd: string
   readonly env: NodeJS.ProcessEnv
-  /** Lets git contact remotes, with the transports and credential helpers that the repository configures. */
+  /** Allows git to contact remotes, using the transports and credential helpers that the repository configures. */
   readonly allowRemotes?: boolean
 }
 
-/** Without git's messages, because the URL of a remote can contain a token. */
+/** The result of a git command. It omits git's error messages, because they can include a remote URL with a token. */
 export interface GitResult {
-  /** Null if git did not run to its end. */
+  /** The exit status, or null if git did not start or was killed. */
   readonly status: number | null
   /** Undefined unless git succeeded. */
   readonly stdout?: Buffer | undefined
@@ -39,36 +43,42 @@ export interface GitResult {
 
 const SAFE_SETTINGS = ['core.fsmonitor=false', 'core.hooksPath=/dev/null', 'log.showSignature=false']
 
-/** Of these subcommands only `status` applies filters unasked. `cat-file --filters` runs the repository's. */
+/**
+ * Runs a git subcommand safely. Only `status` applies filters implicitly, so the repository's filters are disabled for
+ * it. Note that `cat-file --filters` does run them.
+ */
 export function git(command: GitCommand, args: readonly string[], options: GitOptions): GitResult {
   if (command !== 'status') return runGit([command, ...args], options)
   const filters = ownFilterSettings(options)
-  if (filters === undefined) return { status: null, error: "the repository's filters cannot be disabled" }
-  // To look inside a submodule, git would use the filters of that repository.
+  if (filters === undefined) return { status: null, error: "cannot disable the repository's filters" }
+  // Skip the contents of submodules, because git would run each submodule's own filters to inspect them.
   const words = ['status', '--ignore-submodules=dirty', ...args]
   const disabled = filters.map((key) => `${key}=`)
   return runGit(words, options, disabled)
 }
 
-/** The keys by which the repository itself defines filters, or extensions of Git LFS. The user's own filters stay. */
+/**
+ * Returns the config keys of the filters and Git LFS extensions that the repository itself defines, excluding the
+ * user's global settings. Returns undefined if they cannot be disabled.
+ */
 function ownFilterSettings(options: GitOptions): string[] | undefined {
   const { stdout } = runGit(['config', '--list', '--name-only', '--show-scope', '-z'], options)
   if (stdout === undefined) return undefined
   const keys = [...stdout.toString().matchAll(/([^\0]*)\0([^\0]*)\0/g)].flatMap(([, scope, key = '']) =>
     (scope === 'local' || scope === 'worktree') && /^(?:filter|lfs\.extension)\./.test(key) ? key : [],
   )
-  // `-c` cannot address a key that contains `=` or is not UTF-8.
+  // `-c` cannot override a key that contains `=` or is not UTF-8.
   return keys.some((key) => /[=\uFFFD]/.test(key)) ? undefined : keys
 }
 
 function runGit(words: readonly string[], options: GitOptions, settings: readonly string[] = []): GitResult {
   const { cwd, env, allowRemotes = false } = options
   const program = installed('git', existsSync(cwd) ? realpathSync(cwd) : cwd, env)
-  if (program === undefined) return { status: null, error: 'it is not on PATH' }
+  if (program === undefined) return { status: null, error: 'git was not found on PATH' }
   const overrides = [...SAFE_SETTINGS, ...settings].flatMap((setting) => ['-c', setting])
   const { status, stdout, error } = spawnSync(program, ['--no-pager', '--no-optional-locks', ...overrides, ...words], {
     cwd,
-    // A partial clone fetches missing objects on demand, which starts a transport.
+    // Block all protocols, because a partial clone would otherwise start a transport to fetch missing objects.
     env: allowRemotes ? env : { ...env, GIT_ALLOW_PROTOCOL: '' },
     stdio: ['ignore', 'pipe', 'ignore'],
     maxBuffer: 2 ** 28,
@@ -78,7 +88,7 @@ function runGit(words: readonly string[], options: GitOptions, settings: readonl
   return { status, stdout: status === 0 ? stdout : undefined }
 }
 
-/** The nearest folder upwards that has a `.git`. Runs nothing. */
+/** Returns the closest folder at or above `folder` that contains `.git`. Does not run git. */
 export function repositoryOf(folder: string): string | undefined {
   if (existsSync(join(folder, '.git'))) return folder
   return dirname(folder) === folder ? undefined : repositoryOf(dirname(folder))

@@ -1,6 +1,6 @@
 /**
- * Makes certificate authorities and the server certificates that they sign, in memory: for `plenum server --dev-tls`,
- * the listener that containers use, and the nodes of a cluster. A library does the X.509 part.
+ * Generates CAs and server certificates in memory, for `plenum server --dev-tls`, the listener for containers, and
+ * cluster nodes. A library handles the X.509 encoding.
  */
 import 'reflect-metadata'
 import { createPublicKey, generateKeyPairSync } from 'node:crypto'
@@ -20,11 +20,11 @@ import {
   X509CertificateGenerator,
 } from '@peculiar/x509'
 
-/** All PEM. */
+/** A CA certificate, a server certificate and the server's private key, all in PEM format. */
 export interface DevPair {
   readonly authority: string
   readonly certificate: string
-  /** PKCS #8. */
+  /** The server's private key, in PKCS #8 format. */
   readonly key: string
 }
 
@@ -32,9 +32,9 @@ export interface DevPairOptions {
   /** The DNS names and IP addresses that the certificate is for. */
   readonly names: readonly string[]
   readonly commonName: string
-  /** Unix milliseconds. */
+  /** The current time, in Unix milliseconds. */
   readonly now: number
-  /** Returns this number of random bytes. */
+  /** Returns the requested number of random bytes. */
   readonly random: (bytes: number) => Buffer
 }
 
@@ -51,8 +51,8 @@ export interface CertificateOrder extends DevPairOptions {
 export type Authority = Pick<DevPair, 'certificate' | 'key'>
 
 /**
- * The authority's private key is not returned, so that it signs nothing else. Each start of a server makes a new pair,
- * long before this one expires.
+ * Issues a server certificate from a single-use CA. The CA's private key is discarded, so it cannot sign anything else.
+ * The server gets a new certificate on every start, long before the previous one expires.
  */
 export async function issueDevPair(options: DevPairOptions): Promise<DevPair> {
   const order = { ...options, days: 365, key: newKey() }
@@ -60,7 +60,7 @@ export async function issueDevPair(options: DevPairOptions): Promise<DevPair> {
   return { authority: authority.certificate, certificate: await issueCertificate(authority, order), key: order.key }
 }
 
-/** PKCS #8 in PEM. */
+/** Generates a private key and returns it as PKCS #8 PEM. */
 export function newKey(): string {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: EC.namedCurve })
   return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
@@ -115,7 +115,7 @@ function publicKeyOf(key: string): ReturnType<typeof crypto.subtle.importKey> {
   return crypto.subtle.importKey('spki', spki, EC, true, ['verify'])
 }
 
-/** A serial number that is always positive and 16 bytes long, because its first byte is 1. */
+/** Returns a random serial number. Its first byte is 1, so it is always positive and 16 bytes long. */
 function serial(random: (bytes: number) => Buffer): string {
   return `01${random(15).toString('hex')}`
 }

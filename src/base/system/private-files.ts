@@ -1,4 +1,4 @@
-/** Makes folders with mode 0700 and files with mode 0600, whatever the umask is. */
+/** Creates folders with mode 0700 and files with mode 0600, regardless of the umask. */
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { flush } from './flush.ts'
@@ -10,27 +10,28 @@ export function makePrivateFolder(path: string): void {
 }
 
 /**
- * Writes the file whole or not at all. Does not touch its content if it holds this text already. A wider `mode` is only
- * for files below a private folder. @throws {CommandError}
+ * Writes a file atomically. If the file already has this content, only its mode is updated. Pass a more permissive
+ * `mode` only for files inside a private folder.
+ * @throws {CommandError}
  */
 export function writePrivateFile(path: string, text: string, mode = 0o600): void {
-  writeWhole(path, (beside) => {
+  writeWhole(path, (temporary) => {
     if (existsSync(path) && readFileSync(path, 'utf8') === text) {
       chmodSync(path, mode)
       return
     }
-    writeFileSync(beside, text, { mode: 0o600 })
-    chmodSync(beside, mode)
-    renameSync(beside, path)
+    writeFileSync(temporary, text, { mode: 0o600 })
+    chmodSync(temporary, mode)
+    renameSync(temporary, path)
   })
 }
 
-/** Writes the file whole and waits for the disk, so that a power cut cannot undo it. @throws {CommandError} */
+/** Writes a file atomically and flushes it to disk, so that it survives a power failure. @throws {CommandError} */
 export function writeDurably(path: string, content: Buffer | string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  writeWhole(path, (beside) => {
-    writeFileSync(beside, content, { mode: 0o600, flush: true })
-    renameSync(beside, path)
+  writeWhole(path, (temporary) => {
+    writeFileSync(temporary, content, { mode: 0o600, flush: true })
+    renameSync(temporary, path)
   })
   flush(dirname(path), 'folder')
 }

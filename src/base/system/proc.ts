@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs'
 
-/** Reads a file about a process from Linux's /proc. Empty if the process has ended, or belongs to another user. */
+/**
+ * Reads a process's file from /proc on Linux. Returns an empty string if the process has exited or belongs to another
+ * user.
+ */
 export function readProcFile(pid: number, name: string): string {
   try {
     return readFileSync(`/proc/${pid}/${name}`, 'utf8')

@@ -1,4 +1,4 @@
-/** Lists the running processes: from /proc, or with `ps` where there is none. */
+/** Lists running processes using /proc, or `ps` on systems without /proc. */
 import { existsSync, readdirSync } from 'node:fs'
 import { CommandError } from '../findings/failure.ts'
 import { run } from './run.ts'
@@ -7,18 +7,19 @@ import { readProcFile } from './proc.ts'
 export interface RunningProcess {
   readonly pid: number
   readonly parent: number
-  /** Tells the process from a later one with the same ID. */
+  /** The start time, which distinguishes this process from a later one with the same PID. */
   readonly started: string
-  /** Known only from /proc. */
+  /** The session ID. Only available on systems with /proc. */
   readonly session?: number
 }
 
-/** Leaves out zombies, which hold no port or file any more. @throws {CommandError} */
+/** Lists running processes. Zombies are omitted, because they no longer hold ports or files. @throws {CommandError} */
 export async function listProcesses(): Promise<RunningProcess[]> {
   if (!existsSync('/proc/self/stat')) return listWithPs()
   return readdirSync('/proc').flatMap((name) => {
     const stat = /^\d+$/.test(name) ? readProcFile(Number(name), 'stat') : ''
-    // The fields from the third on, as in proc(5). The second is the program's name, which may have any character.
+    // Split from the third field on (see proc(5)), because the second field is the program name and can contain any
+    // character.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     const field = (number: number): string => fields[number - 3] ?? ''
     const hasEnded = stat === '' || (['Z', 'X'].includes(field(3)) && Number(field(20)) <= 1)
@@ -28,12 +29,14 @@ export async function listProcesses(): Promise<RunningProcess[]> {
   })
 }
 
-/** Whether the process was started with this `NAME=value`. */
+/** Checks whether the process was started with the given `NAME=value` in its environment. */
 export function hasVariable(pid: number, assignment: string): boolean {
   return readProcFile(pid, 'environ').split('\0').includes(assignment)
 }
 
-/** During execve, /proc shows neither arguments nor environment. */
+/**
+ * Checks whether the process is in the middle of execve, when /proc shows neither its arguments nor its environment.
+ */
 export function isChangingProgram(pid: number): boolean {
   return readProcFile(pid, 'cmdline') === '' && existsSync(`/proc/${pid}`)
 }

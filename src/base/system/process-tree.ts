@@ -1,39 +1,45 @@
 /**
- * Stops a program together with the processes that it has started.
+ * Stops a program and all processes that it started.
  *
- * The program usually has no process group of its own: Node can only make one with a new session, which loses the terminal
- * (/dev/tty, Ctrl-Z). So its processes are found by their parents. One whose parent has exited is recognised by a
- * variable in its environment, unless it has left the session, as daemons do on purpose.
+ * The program usually has no process group of its own, because Node can only create one along with a new session, which
+ * detaches it from the terminal (/dev/tty, Ctrl-Z). Descendants are therefore found by their parent PIDs. An orphaned
+ * process is recognised by an environment variable, unless it has left the session, as daemons deliberately do.
  */
 import { CommandError } from '../findings/failure.ts'
 import { waitUntil } from './wait-until.ts'
 import { hasVariable, isChangingProgram, listProcesses, type RunningProcess } from './process-table.ts'
 
-/** Its value is different for each run of a program. */
+/** The environment variable that marks a program's processes. Its value is unique for each run. */
 export const RUN_VARIABLE = 'PLENUM_EXEC_ID'
 
 const INTERVAL_MS = 50
-/** How long a scan waits for a process whose environment is hidden while it starts a program. */
+/** How long a scan waits for a process to finish execve, during which its environment cannot be read. */
 const EXEC_MS = 1000
-/** How long the kernel may take to remove a killed process. */
+/** How long to wait for the kernel to remove a killed process. */
 const AFTER_KILL_MS = 10_000
 
 export class ProcessTree {
   readonly #runId: string
   readonly #root: () => number | undefined
   readonly #session: number | undefined
-  /** When each process that was seen in the tree was started, by its ID. */
+  /** The start time of each process that has been seen in the tree, by PID. */
   readonly #seen = new Map<number, string>()
   #stopping: Promise<void> | undefined
 
-  /** `root` returns the ID of the program while it runs. `session` is the program's, by default this process's. */
+  /**
+   * `root` returns the program's PID while it is running. `session` is the program's session ID, which defaults to the
+   * current process's session.
+   */
   constructor(runId: string, root: () => number | undefined, session?: number) {
     this.#session = session
     this.#runId = runId
     this.#root = root
   }
 
-  /** Returns the IDs of the running processes, and remembers them for when their parents have exited. */
+  /**
+   * Returns the PIDs of the tree's running processes, and remembers them so that they are still found after their
+   * parents exit.
+   */
   async scan(): Promise<number[]> {
     const all = await waitUntil({ waitMs: EXEC_MS, intervalMs: 5 }, listProcesses, (found) =>
       this.#candidates(found).every(({ pid }) => !isChangingProgram(pid)),
@@ -52,7 +58,7 @@ export class ProcessTree {
     return [...tree].map(({ pid }) => pid)
   }
 
-  /** The processes of the program's session that are younger than this one. */
+  /** Returns the processes in the program's session that started no earlier than the current process. */
   #candidates(all: readonly RunningProcess[]): RunningProcess[] {
     const self = all.find(({ pid }) => pid === process.pid)
     const own = this.#session ?? self?.session
@@ -61,7 +67,10 @@ export class ProcessTree {
     )
   }
 
-  /** Sends SIGTERM once, and SIGKILL after `killAfter` ms. Resolves when no process is left. @throws {CommandError} */
+  /**
+   * Sends SIGTERM once, then SIGKILL after `killAfter` ms. Resolves when all processes have exited.
+   * @throws {CommandError}
+   */
   stop(killAfter: number): Promise<void> {
     this.#stopping ??= this.#stop(killAfter)
     return this.#stopping
@@ -74,9 +83,13 @@ export class ProcessTree {
     if (isEmpty(await this.#send('SIGTERM')) || isEmpty(await untilEmpty(killAfter, () => this.scan()))) return
     const left = await untilEmpty(AFTER_KILL_MS, () => this.#send('SIGKILL'))
     if (!isEmpty(left))
-      throw new CommandError('exec-not-stopped', `cannot stop the program: process ${left.join(', ')} still runs`, {
-        hint: 'it may belong to another user, as after sudo: stop it yourself',
-      })
+      throw new CommandError(
+        'exec-not-stopped',
+        `cannot stop the program: process ${left.join(', ')} is still running`,
+        {
+          hint: 'stop the process manually; it may belong to another user, for example if it was started with sudo',
+        },
+      )
   }
 
   async #send(signal: NodeJS.Signals): Promise<number[]> {
@@ -85,7 +98,7 @@ export class ProcessTree {
       try {
         process.kill(pid, signal)
       } catch (error) {
-        // It has just exited, or it is another user's, which `stop` reports if it keeps running.
+        // Ignore a process that has just exited or belongs to another user. `stop` reports it if it keeps running.
         if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
       }
     }

@@ -1,4 +1,4 @@
-/** Runs a user's program with this process's terminal, and stays its parent to pass signals on. */
+/** Runs a user's program as a child process in the current terminal, and forwards signals to it. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { CommandError } from '../findings/failure.ts'
@@ -6,31 +6,33 @@ import { visible } from '../sensitive/index.ts'
 import { ProcessTree, RUN_VARIABLE } from './process-tree.ts'
 
 export interface ProgramOptions {
-  /** The time from SIGTERM to SIGKILL when the program's processes are stopped, in ms. Default 10,000. */
+  /** How long to wait between SIGTERM and SIGKILL when stopping the program's processes, in ms. Default 10,000. */
   readonly killAfter?: number | undefined
-  /** The signals that reach the program without help, and must not arrive twice. */
+  /** Signals that the program already receives directly. They are not forwarded, so that they do not arrive twice. */
   readonly direct?: readonly NodeJS.Signals[] | undefined
-  /** Gives the program a session of its own, so that a terminal's signals reach only it, not its children. */
+  /**
+   * Runs the program in its own session, so that signals from the terminal reach only the program and not its children.
+   */
   readonly ownSession?: boolean | undefined
-  /** File descriptors above 2 that the program gets under the same numbers. Default: none. */
+  /** Additional file descriptors (above 2) that the program inherits under the same numbers. Default: none. */
   readonly descriptors?: readonly number[] | undefined
 }
 
-/** The exit status, or the signal that ended the program. */
+/** The exit status, or the signal that terminated the program. */
 export type ProgramEnd = number | NodeJS.Signals
 
 export interface Program {
-  /** Rejects with a CommandError if the program cannot be started or stopped. */
+  /** Resolves when the program exits. Rejects with a CommandError if the program cannot be started or stopped. */
   readonly ended: Promise<ProgramEnd>
   pass(signal: NodeJS.Signals): void
-  /** Stops the program and every process that it has started. A failure also rejects `ended`. */
+  /** Stops the program and all processes that it started. If stopping fails, `ended` is also rejected. */
   stop(): Promise<void>
 }
 
 export const ENDING_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGQUIT']
 const PASSED: readonly NodeJS.Signals[] = [...ENDING_SIGNALS, 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGALRM', 'SIGWINCH']
 
-/** Catches the signals that are meant for a program, until the returned function is called. */
+/** Calls `listener` for each signal that should be forwarded to a program. Returns a function that stops listening. */
 export function catchSignals(listener: (signal: NodeJS.Signals) => void): () => void {
   for (const signal of PASSED) process.on(signal, listener)
   return () => {
@@ -53,7 +55,7 @@ export function startProgram(command: readonly string[], env: NodeJS.ProcessEnv,
   })
   return {
     ended,
-    // Only the program gets a signal, so that it can shut its workers down in its own order.
+    // Signal only the main process, so that the program can shut down its workers in its own order.
     pass(signal) {
       if (!ownSession && direct.includes(signal)) return
       tree
@@ -75,7 +77,8 @@ function start(command: readonly string[], env: NodeJS.ProcessEnv, options: Prog
   const stdio = Array.from({ length: Math.max(2, ...descriptors) + 1 }, (_, fd) =>
     fd <= 2 || descriptors.includes(fd) ? fd : 'ignore',
   )
-  // A program takes the sockets of systemd only if LISTEN_PID is its own ID, which is not known before it starts.
+  // A program uses systemd's sockets only if LISTEN_PID is its own PID. That PID is not known in advance, so a shell
+  // sets the variable and then execs the program.
   const isActivated = env['LISTEN_PID'] === String(process.pid)
   const [program = '', ...args] = isActivated
     ? ['/bin/sh', '-c', 'LISTEN_PID=$$; exec "$@"', 'sh', ...command]
@@ -90,13 +93,13 @@ function start(command: readonly string[], env: NodeJS.ProcessEnv, options: Prog
 function notStarted([program = '']: readonly string[], cause: unknown): CommandError {
   const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'unknown'
   if (code === 'ENOENT' || program === '')
-    return new CommandError('exec-not-found', `there is no program ${JSON.stringify(program)}`, {
-      hint: "check its name and PATH; a line for a shell needs sh -c '…'",
+    return new CommandError('exec-not-found', `program ${JSON.stringify(program)} not found`, {
+      hint: "check the program name and PATH; to run a shell command, use sh -c '…'",
     })
-  return new CommandError('exec-not-started', `${visible(program)} cannot be started (${code})`, {
+  return new CommandError('exec-not-started', `cannot start ${visible(program)} (${code})`, {
     hint:
       code === 'E2BIG'
-        ? 'the variables are too large together: use --file or --secret'
-        : 'see whether it is a file that you may execute',
+        ? 'the environment variables are too large in total: pass large secrets with --file, or select fewer with --secret'
+        : 'check that the program is a file and that you have permission to execute it',
   })
 }

@@ -1,18 +1,24 @@
-/** Finds programs on PATH. Its relative entries do not count, because the current folder may be anybody's. */
+/** Finds programs on PATH. Relative PATH entries are ignored, because the current folder may be untrusted. */
 import { accessSync, constants, realpathSync, statSync } from 'node:fs'
 import { delimiter, isAbsolute, join, relative, resolve, sep } from 'node:path'
 
 export function isInside(folder: string, path: string): boolean {
-  const way = relative(folder, path)
-  return way.split(sep)[0] !== '..' && !isAbsolute(way)
+  const relativePath = relative(folder, path)
+  return relativePath.split(sep)[0] !== '..' && !isAbsolute(relativePath)
 }
 
-/** A name with a slash is a path, as in a shell. */
+/**
+ * Returns the path of a program, or undefined if it is not found. As in a shell, a name that contains a slash is
+ * treated as a path.
+ */
 export function findProgram(name: string, env: NodeJS.ProcessEnv): string | undefined {
   return name.includes('/') ? [resolve(name)].find(isExecutable) : onPath(name, env)[0]
 }
 
-/** Leaves out programs inside `project`, the real path of an examined folder, because they must not be run. */
+/**
+ * Finds a program on PATH, skipping any inside `project`. `project` is the real path of an untrusted folder, whose
+ * programs must not be run.
+ */
 export function installed(name: string, project: string, env: NodeJS.ProcessEnv): string | undefined {
   return onPath(name, env).find((path) => !isInside(project, path) && !isInside(project, realpathSync(path)))
 }

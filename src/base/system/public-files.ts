@@ -1,22 +1,24 @@
-/** Writes files that people keep and edit themselves: plenum.yaml, reports, `.env` and compose files. */
+/** Writes files that users own and edit, such as plenum.yaml, reports, `.env` and compose files. */
 import { chmodSync, chownSync, existsSync, realpathSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { writeWhole } from './whole-files.ts'
 
 /**
- * Writes the file whole or not at all. An existing file keeps its mode and owner, and a link stays a link. @throws
- * {CommandError}
+ * Writes a file atomically. An existing file keeps its mode and owner, and a symlink is preserved by writing to its
+ * target.
+ * @throws {CommandError}
  */
 export function writePublicFile(path: string, content: string | Uint8Array, newMode = 0o666): void {
   const target = existsSync(path) ? realpathSync(path) : path
-  const write = (beside: string): void => {
+  const write = (temporary: string): void => {
     const before = existsSync(target) ? statSync(target) : undefined
-    // The new file is never more readable than the one that it replaces, not even while it is written.
-    writeFileSync(beside, content, { mode: (before?.mode ?? newMode) & 0o777 })
+    // Create the temporary file with the original file's mode, so that it is never readable by more users, even
+    // briefly.
+    writeFileSync(temporary, content, { mode: (before?.mode ?? newMode) & 0o777 })
     if (before !== undefined) {
-      chmodSync(beside, before.mode & 0o7777)
-      if (process.getuid?.() === 0) chownSync(beside, before.uid, before.gid)
+      chmodSync(temporary, before.mode & 0o7777)
+      if (process.getuid?.() === 0) chownSync(temporary, before.uid, before.gid)
     }
-    renameSync(beside, target)
+    renameSync(temporary, target)
   }
   writeWhole(target, write, path)
 }

@@ -1,25 +1,31 @@
-/** Runs a program to its end, without a shell. Children that outlive the call or use the terminal need `spawn`. */
+/**
+ * Runs a program without a shell and waits for it to exit. Use `spawn` instead for a child that outlives the call or
+ * needs the terminal.
+ */
 import { spawn } from 'node:child_process'
 import type { Readable } from 'node:stream'
 
 export interface RunOptions {
-  /** The program's whole environment. Its PATH finds the program. */
+  /** The program's complete environment. The program is looked up on this environment's PATH. */
   readonly env: NodeJS.ProcessEnv
   readonly cwd?: string
-  /** Standard input. Secrets go here, because other users can read arguments. */
+  /** Standard input. Pass secrets here, because other users can see command-line arguments. */
   readonly input?: string
   /** Default: no limit. */
   readonly timeoutMs?: number
-  /** The limit for each captured stream. Default: 256 MiB. */
+  /** The size limit for each captured stream. Default: 256 MiB. */
   readonly maxBytes?: number
   readonly stdout?: 'pipe' | 'ignore'
-  /** Discarded by default, because a program's errors may quote a secret. */
+  /** Standard error is discarded by default, because a program's error messages may contain a secret. */
   readonly stderr?: 'pipe' | 'ignore' | 'inherit'
   readonly signal?: AbortSignal | undefined
 }
 
 export interface RunResult {
-  /** Undefined on success. Otherwise a phrase to follow the program's name, which quotes none of its output. */
+  /**
+   * Why the run failed, as a phrase to follow the program's name (such as "timed out"), or undefined on success. It
+   * never includes the program's output.
+   */
   readonly failure: string | undefined
   readonly startError: NodeJS.ErrnoException | undefined
   readonly status: number | null
@@ -31,7 +37,10 @@ export interface RunResult {
 /** How long a program has to clean up between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000
 
-/** A program that exceeds a limit is stopped. A failed run is a result; an abort rejects with the signal's reason. */
+/**
+ * Runs a program, and stops it if it exceeds the time or output limit. A failed run is reported in the result instead
+ * of being thrown. An abort rejects with the signal's reason.
+ */
 export async function run(program: string, args: readonly string[], options: RunOptions): Promise<RunResult> {
   const { env, cwd, input, timeoutMs, maxBytes = 2 ** 28, stdout = 'pipe', stderr = 'ignore' } = options
   options.signal?.throwIfAborted()
@@ -43,17 +52,17 @@ export async function run(program: string, args: readonly string[], options: Run
     if (child.killed) return
     child.kill()
     setTimeout(() => child.kill('SIGKILL'), GRACE_MS).unref()
-    // Its own children may keep the pipes open.
+    // Close the pipes, because the program's child processes could otherwise keep them open.
     for (const stream of child.stdio) stream?.destroy()
   }
   const [out, err] = [capture(child.stdout, maxBytes, stop), capture(child.stderr, maxBytes, stop)]
   child.on('error', (error) => (startError ??= error))
   child.stdin?.on('error', ({ code }: NodeJS.ErrnoException) => {
-    // A program may exit without reading its input.
-    if (code !== 'EPIPE') failure ??= `did not get its input (${code})`
+    // EPIPE is not a failure, because a program may exit without reading its input.
+    if (code !== 'EPIPE') failure ??= `did not receive its input (${code})`
   })
   child.stdin?.end(input)
-  const timer = timeoutMs === undefined ? undefined : setTimeout(stop, timeoutMs, 'took too long')
+  const timer = timeoutMs === undefined ? undefined : setTimeout(stop, timeoutMs, 'timed out')
   const abort = (): void => stop('was interrupted')
   options.signal?.addEventListener('abort', abort)
   await new Promise((resolve) => child.once('close', resolve))
@@ -62,7 +71,7 @@ export async function run(program: string, args: readonly string[], options: Run
   options.signal?.throwIfAborted()
   const [status, signal] = [startError === undefined ? child.exitCode : null, child.signalCode]
   if (startError !== undefined) failure = `could not be started (${startError.code})`
-  if (status !== 0) failure ??= `ended with ${signal ?? `status ${status}`}`
+  if (status !== 0) failure ??= `exited with ${signal ?? `status ${status}`}`
   return { failure, startError, status, signal, stdout: out(), stderr: err() }
 }
 
@@ -71,7 +80,7 @@ function capture(stream: Readable | null, maxBytes: number, stop: (reason: strin
   let size = 0
   stream?.on('data', (chunk: Buffer) => {
     size += chunk.length
-    if (size > maxBytes) stop('printed too much')
+    if (size > maxBytes) stop('produced too much output')
     else chunks.push(chunk)
   })
   return () => Buffer.concat(chunks).toString('utf8')

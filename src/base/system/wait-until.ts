@@ -1,14 +1,17 @@
-/** Polls for a state that nothing announces, such as the end of another process. */
+/** Polls for a condition that has no event to listen for, such as another process exiting. */
 import { setTimeout as sleep } from 'node:timers/promises'
 
 export interface WaitOptions {
   readonly waitMs: number
-  /** Default: 400, which suits a request to a server. */
+  /** The polling interval. The default of 400 ms is suitable for requests to a server. */
   readonly intervalMs?: number
   readonly signal?: AbortSignal | undefined
 }
 
-/** Calls `read` at least once, until `isDone` or the time is up, and returns its last result in both cases. */
+/**
+ * Calls `read` repeatedly (at least once) until `isDone` returns true or the wait times out. Returns the last result in
+ * either case.
+ */
 export async function waitUntil<T>(
   { waitMs, intervalMs = 400, signal }: WaitOptions,
   read: () => T | Promise<T>,

@@ -1,22 +1,22 @@
-/** Writes a file whole or not at all: under a temporary name beside it, which is then renamed. */
+/** Writes a file atomically, by writing a temporary file next to it and renaming it into place. */
 import { rmSync } from 'node:fs'
 import { CommandError, systemHint } from '../findings/failure.ts'
 
 /**
- * `write` gets the temporary path, writes the file there and renames it to `path`. If it fails, the temporary file is
- * removed.
- * @throws {CommandError} 'file-unwritable' with the name `named`, because the system's own error for a full disk has
- * none.
+ * Calls `write` with a temporary path. `write` must create the file at that path and rename it to `path`. If it fails,
+ * the temporary file is deleted.
+ * @throws {CommandError} 'file-unwritable', with `named` as the file name, because the system's error for a full disk
+ * does not include one.
  */
-export function writeWhole(path: string, write: (beside: string) => void, named: string = path): void {
-  const beside = `${path}.${process.pid}.new`
+export function writeWhole(path: string, write: (temporary: string) => void, named: string = path): void {
+  const temporary = `${path}.${process.pid}.new`
   try {
-    write(beside)
+    write(temporary)
   } catch (cause) {
-    rmSync(beside, { force: true })
+    rmSync(temporary, { force: true })
     const why = cause instanceof Error ? cause.message : String(cause)
     const hint = systemHint(cause)
-    throw new CommandError('file-unwritable', `${named} cannot be written: ${why}`, {
+    throw new CommandError('file-unwritable', `cannot write ${named}: ${why}`, {
       cause,
       ...(hint === undefined ? {} : { hint }),
     })

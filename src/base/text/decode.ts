@@ -1,23 +1,23 @@
 /**
- * Decodes bytes to text: from UTF-8, or from UTF-16 when a byte order mark says so, as Windows PowerShell and old
- * editors write it. Another code page is used only when the caller names it. Pure.
+ * Decodes bytes as UTF-8, or as UTF-16 if they start with its byte order mark (Windows PowerShell and old editors write
+ * such files). Other encodings are used only if the caller specifies one. Pure.
  */
 
 export interface DecodedText {
-  /** Without a byte order mark; bad lines are empty, so that line numbers stay true. */
+  /** The text without its byte order mark. Undecodable lines are left empty to preserve line numbers. */
   readonly text: string
-  /** Numbers of lines (from 1) with bytes that mean nothing in this encoding. */
+  /** The 1-based numbers of the lines that contain bytes that are invalid in this encoding. */
   readonly badLines: readonly number[]
 }
 
-/** `latin1` is read as `windows-1252`, as browsers do: that has all of its characters and some more. */
+/** As in browsers, `latin1` is decoded as `windows-1252`, which is a superset of it. */
 export type Encoding = 'latin1' | 'windows-1252'
 
 interface Encoded {
   readonly bytes: Uint8Array
 }
 
-/** A byte order mark wins over `encoding`, because it is never there by chance. */
+/** Decodes a file. A byte order mark takes precedence over `encoding`, because it never occurs by accident. */
 export function decodeText(file: Encoded, encoding?: Encoding): DecodedText {
   const { bytes } = file
   if (isUtf16(file)) return withoutGaps(textWithGaps(file))
@@ -33,7 +33,7 @@ export function decodeText(file: Encoded, encoding?: Encoding): DecodedText {
   return { text: lines.join('\n'), badLines }
 }
 
-/** The whole text, with U+FFFD in the place of bytes that mean nothing, for callers that can still use the rest. */
+/** Decodes the whole file and replaces invalid bytes with U+FFFD, for callers that can still use the rest. */
 export function textWithGaps({ bytes }: Encoded): string {
   const [name] = UTF16.find(([, mark]) => hasMark(bytes, mark)) ?? ['utf-8']
   return new TextDecoder(name).decode(bytes)
@@ -44,8 +44,8 @@ export function isUtf16({ bytes }: Encoded): boolean {
 }
 
 /**
- * Encodes a text in the way in which `before` is encoded, so that a file that is added to stays readable for the
- * program that wrote it.
+ * Encodes `text` in the same encoding as `before`, so that the program that wrote a file can still read it after Plenum
+ * appends to it.
  */
 export function encodeLike(before: Encoded, text: string): Buffer {
   const [utf16] = UTF16.find(([, mark]) => hasMark(before.bytes, mark)) ?? []
@@ -74,8 +74,8 @@ function decodeUtf8(bytes: Uint8Array): string | undefined {
 }
 
 /**
- * The characters for the bytes from 0x80 to 0x9F; five of these bytes mean nothing. This table is needed because the
- * TextDecoder of Node 20.18.3 to 20.20, and of others, takes these bytes for control characters.
+ * The Windows-1252 characters for bytes 0x80 to 0x9F, five of which are unassigned. The table is needed because
+ * TextDecoder in some Node versions, including 20.18.3 to 20.20, decodes these bytes as control characters.
  */
 const FROM_80 = '€\uFFFD‚ƒ„…†‡ˆ‰Š‹Œ\uFFFDŽ\uFFFD\uFFFD‘’“”•–—˜™š›œ\uFFFDžŸ'
 

@@ -12,25 +12,28 @@ const MILLISECONDS: ReadonlyMap<string, number> = new Map([
   ['d', 86_400_000],
 ])
 
-/** Vault holds durations as 64-bit nanoseconds. */
+/** Vault stores durations as 64-bit nanosecond counts. */
 const MAX_VAULT_SECONDS = 9_223_372_036
-/** A million days. Added to today, this is still a valid date. */
+/** One million days. Adding this to the current time still gives a valid date. */
 const MAX_MS = 86_400_000_000_000
 
-/** For options and plenum.yaml: whole milliseconds. A number needs its unit. Undefined if the text is no duration. */
+/**
+ * Parses a duration from an option or plenum.yaml into whole milliseconds. The unit is required. Returns undefined for
+ * an invalid duration.
+ */
 export function durationMs(text: string): number | undefined {
   const ms = sumUnits(text)
   return ms !== undefined && ms <= MAX_MS ? Math.round(ms) : undefined
 }
 
-/** As the Vault server reads a duration: in seconds, which is also the unit of a bare number. */
+/** Parses a duration into seconds, like the Vault server. A number without a unit means seconds. */
 export function parseDurationSeconds(text: string): number | undefined {
   if (text.length > 100) return undefined
   const ms = /^\d{1,10}$/.test(text) ? Number(text) * 1000 : sumUnits(text)
   return ms !== undefined && ms / 1000 <= MAX_VAULT_SECONDS ? ms / 1000 : undefined
 }
 
-/** The grammar alone: milliseconds, neither rounded nor limited. */
+/** Parses a duration into milliseconds, without rounding or a range check. */
 export function sumUnits(text: string): number | undefined {
   let total = 0
   let rest = text

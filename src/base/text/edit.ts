@@ -1,4 +1,4 @@
-/** Small edits of a text that keep its line endings. Pure. */
+/** Small text edits that preserve line endings. Pure. */
 
 /** The first line ending of the text, or `\n` if it has none. */
 export function lineEndOf(text: string): string {

@@ -2,7 +2,7 @@
 export type Labels = Readonly<Record<string, string>>
 export type Series = readonly [labels: Labels, value: number]
 
-/** As both the text format and PromQL take them. */
+/** Formats labels in the syntax that the Prometheus text format and PromQL share. */
 export function labelsText(labels: Labels): string {
   const pairs = Object.entries(labels).map(
     ([name, value]) => `${name}="${value.replaceAll(/[\\"]/g, '\\$&').replaceAll('\n', '\\n')}"`,

@@ -1,4 +1,4 @@
-/** Reads the bytes of a file. Only this file of the folder touches the disk. */
+/** Reads files with a size limit. This is the only module in the folder that accesses the disk. */
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
 import { CodedError } from '../findings/coded-error.ts'
 import { MAX_FILE_SIZE, sizeText } from './limits.ts'
@@ -8,32 +8,32 @@ const CHUNK = 64 * 1024
 export class FileLimitError extends CodedError<'file-too-large' | 'file-not-regular'> {}
 
 /**
- * Reads a whole file. Of a larger one than `most` it returns one byte more than `most`, so that the caller sees this.
- * The bytes are counted while they are read, because a pipe has no size.
- * @throws the error of the system, such as ENOENT
+ * Reads a whole file. If the file is larger than `maxBytes`, returns `maxBytes + 1` bytes so that the caller can detect
+ * it. Bytes are counted during the read, because a pipe has no size.
+ * @throws a system error, such as ENOENT
  */
-export function readBytes(path: string, most: number = MAX_FILE_SIZE): Buffer {
-  return withFile(path, constants.O_RDONLY, (file) => readUpTo(file, most + 1))
+export function readBytes(path: string, maxBytes: number = MAX_FILE_SIZE): Buffer {
+  return withFile(path, constants.O_RDONLY, (file) => readUpTo(file, maxBytes + 1))
 }
 
 /**
- * Reads a file that the user names, which may be a pipe. A regular file is refused by its size, without being read.
- * @throws {FileLimitError}, or the error of the system
+ * Reads a user-specified file, which may be a pipe. A regular file that is too large is rejected without being read.
+ * @throws {FileLimitError}, or a system error
  */
-export function readWithinLimit(path: string, most: number = MAX_FILE_SIZE): Buffer {
-  return withFile(path, constants.O_RDONLY, (file) => readAll(file, path, most))
+export function readWithinLimit(path: string, maxBytes: number = MAX_FILE_SIZE): Buffer {
+  return withFile(path, constants.O_RDONLY, (file) => readAll(file, path, maxBytes))
 }
 
 /**
- * Reads a file that Plenum wrote. A pipe or device in its place is refused, because reading it might never end.
- * @throws {FileLimitError}, or the error of the system
+ * Reads a file that Plenum wrote. Rejects a pipe or device at that path, because the read might never finish.
+ * @throws {FileLimitError}, or a system error
  */
-export function readStoredFile(path: string, most: number = MAX_FILE_SIZE): Buffer {
+export function readStoredFile(path: string, maxBytes: number = MAX_FILE_SIZE): Buffer {
   // Without O_NONBLOCK, opening a pipe waits for a writer.
   return withFile(path, constants.O_RDONLY | constants.O_NONBLOCK, (file) => {
     const found = fstatSync(file)
-    // Reading a folder fails with the system's own error.
-    if (found.isFile() || found.isDirectory()) return readAll(file, path, most)
+    // Folders are let through so that the read fails with the usual system error.
+    if (found.isFile() || found.isDirectory()) return readAll(file, path, maxBytes)
     throw new FileLimitError('file-not-regular', `${path} is not a regular file`)
   })
 }
@@ -47,14 +47,14 @@ function withFile(path: string, flags: number, read: (file: number) => Buffer): 
   }
 }
 
-function readAll(file: number, path: string, most: number): Buffer {
+function readAll(file: number, path: string, maxBytes: number): Buffer {
   const { size } = fstatSync(file)
-  const bytes = size > most ? undefined : readUpTo(file, most + 1, size + 1)
-  if (bytes !== undefined && bytes.length <= most) return bytes
-  throw new FileLimitError('file-too-large', `${path} is larger than ${sizeText(most)}`)
+  const bytes = size > maxBytes ? undefined : readUpTo(file, maxBytes + 1, size + 1)
+  if (bytes !== undefined && bytes.length <= maxBytes) return bytes
+  throw new FileLimitError('file-too-large', `${path} is larger than ${sizeText(maxBytes)}`)
 }
 
-/** With a right guess of the size, the bytes are read into one buffer and never copied. */
+/** Reads up to `limit` bytes. If `guess` matches the file size, they are read into one buffer and never copied. */
 function readUpTo(file: number, limit: number, guess = 0): Buffer {
   let bytes = Buffer.allocUnsafe(Math.min(limit, Math.max(guess, CHUNK)))
   let size = 0

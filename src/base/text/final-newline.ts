@@ -1,4 +1,4 @@
-/** The line break at the end of a file, a pipe or a paste is not part of the value. Pure. */
+/** Strips the trailing newline of file, piped or pasted input, because it is not part of the value. Pure. */
 
 const PEM_END = /-----END [^\r\n]+-----\r?\n$/
 
@@ -6,7 +6,7 @@ export function withoutNewline(text: string): string {
   return text.replace(/\r?\n$/, '')
 }
 
-/** PEM keeps its line break, because OpenSSH refuses a private key without it. */
+/** Strips the trailing newline except from PEM data, because OpenSSH rejects a private key without it. */
 export function withoutFinalNewline(text: string): string {
   return PEM_END.test(text) ? text : withoutNewline(text)
 }

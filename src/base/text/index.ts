@@ -1,9 +1,9 @@
 /**
- * Reads files that somebody wrote and decodes them to text: plenum.yaml, the files that it names, and everything that
- * is imported. There is no other way in Plenum.
+ * Reads and decodes user-written files: plenum.yaml, the files that it refers to, and all imported files. Plenum reads
+ * such files only through this module.
  *
- * Invariant: bytes that are no text are never replaced silently. The caller gets the numbers of their lines and decides
- * what to do: this folder knows neither secrets nor formats.
+ * Invariant: invalid bytes are never replaced silently. The caller gets the affected line numbers and decides what to
+ * do, because this module knows nothing about secrets or file formats.
  */
 export { decodeText, type DecodedText, encodeLike, type Encoding, isUtf16, textWithGaps } from './decode.ts'
 export { FileLimitError, readBytes, readStoredFile, readWithinLimit } from './file.ts'

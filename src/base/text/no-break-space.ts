@@ -1,7 +1,7 @@
 /**
- * Finds a no-break space in the place of the blank after a colon. Text that was copied from a web page has them; nobody
- * sees them, and YAML takes them for letters. To be asked about a text that is not valid YAML; undefined when this is
- * not the reason.
+ * Returns the offset of a no-break space after a colon, or undefined if there is none. Use it to diagnose invalid YAML:
+ * text copied from a web page often contains no-break spaces, which are invisible and which YAML does not treat as
+ * whitespace.
  */
 export function noBreakSpace(text: string): number | undefined {
   const found = /^[^#\n]*?:\u00A0/m.exec(text)

@@ -14,7 +14,7 @@ export function printable(text: string): string {
     .replaceAll(/#(?=#(?:vso)?\[)/g, '\\u{23}')
 }
 
-/** The same protection for JSON text, with JSON's own escapes, so that a parser reads the same values. */
+/** Makes JSON safe for terminals and CI logs. Uses JSON's own escapes, so the parsed values do not change. */
 export function printableJson(json: string): string {
   return json.replaceAll(/(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|#(?=#(?:vso)?\[)/gu, (found) =>
     found.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`),

@@ -1,6 +1,6 @@
 /**
- * Adds `-e` and `--hub` to the commands that messages name, such as `plenum apply`, if the user has chosen another hub
- * or environment. Without them, whoever copies such a command would change the wrong Vault. Pure.
+ * Adds `-e` and `--hub` to the commands that messages suggest, such as `plenum apply`, if the user selected a
+ * non-default hub or environment. Otherwise a copied command would change the wrong Vault. Pure.
  */
 import { shellQuote } from './shell-quote.ts'
 
@@ -9,7 +9,7 @@ interface Chosen {
   readonly environment: string
 }
 
-/** The commands that are left out need no hub, or name their environments themselves. */
+/** Matches a command in backticks. The excluded commands need no hub, or take their environments as arguments. */
 const CALL = /`(plenum (?!(?:server|doctor|promote|compare|completion|complete|help)\b)[a-z][^`]*)`/g
 
 export function callsOfHub({ hub, environment }: Chosen): (text: string) => string {
@@ -19,7 +19,7 @@ export function callsOfHub({ hub, environment }: Chosen): (text: string) => stri
   return (text) =>
     text.replaceAll(CALL, (whole: string, call: string) => {
       if (call.includes('--help')) return whole
-      // A command that names an environment already keeps it. What follows `--` belongs to another program.
+      // Keep an existing `-e`. Insert the flags before `--`, because later arguments belong to another program.
       const [, own = '', program = ''] = /^(.*?)( --(?: .*)?)?$/s.exec(call) ?? []
       return `\`${own}${own.includes(' -e ') ? '' : ofEnvironment}${ofHub}${program}\``
     })

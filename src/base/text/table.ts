@@ -2,11 +2,14 @@
 import { visible } from '../sensitive/index.ts'
 
 export interface TableOptions {
-  /** By column. Keeps tables aligned that are printed below each other. */
+  /** The minimum width of each column. Use it to align consecutive tables. */
   readonly minWidths?: readonly number[]
-  /** By column; default 56. A longer cell shifts its own row, and not all of them. */
+  /** The maximum width of each column (default 56). A longer cell shifts only its own row. */
   readonly maxWidths?: readonly number[]
-  /** The cells may have colours, so the caller escapes untrusted text. Otherwise control characters are escaped here. */
+  /**
+   * Set if cells may contain colour codes. The caller must then escape untrusted text, because `table` no longer
+   * escapes control characters.
+   */
   readonly colored?: boolean
 }
 

@@ -1,4 +1,4 @@
-/** Writes Unix milliseconds as ISO 8601, in UTC. */
+/** Formats Unix milliseconds as ISO 8601 in UTC. */
 
 /** `2026-01-31T12:00Z` */
 export function isoMinute(time: number): string {
@@ -10,7 +10,7 @@ export function isoSecond(time: number): string {
   return new Date(time).toISOString().replace(/\.\d+Z$/, 'Z')
 }
 
-/** For a JSON document, where a time that is not known is null. */
+/** Formats a time for JSON output. Returns null if the time is unknown. */
 export function isoOrNull(time: number | null | undefined): string | null {
   return time === undefined || time === null ? null : new Date(time).toISOString()
 }

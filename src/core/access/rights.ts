@@ -1,4 +1,7 @@
-/** What policies allow on an entry, decided by the server's own code. The web page and the command share this. */
+/**
+ * Computes the permissions that policies grant on an entry, using the server's own ACL code. Shared by the web UI and
+ * the CLI.
+ */
 import type { PersonRole } from '../../hub/people-roles.ts'
 import { type AccessOperation, type Acl, compileAcl } from '../../server/policy/acl.ts'
 import type { Policy } from '../../server/policy/policy.ts'
@@ -8,17 +11,17 @@ export function aclOf(policies: readonly Policy[], now: number = Date.now()): Ac
   return compileAcl(root ? [root] : policies, undefined, now)
 }
 
-/** The policies that allow it. None if it is denied. */
+/** Returns the policies that allow `operation` on `path`, or an empty list if it is denied. */
 export function grantedBy(acl: Acl, operation: AccessOperation, path: string): readonly string[] {
   const decision = acl.authorize({ operation, path, data: undefined, wrapTtlSeconds: undefined })
   return decision.allowed ? decision.grantedBy : []
 }
 
-/** The strongest comes first. */
+/** The permission levels on an entry, strongest first. */
 export const RIGHTS = ['change', 'read', 'replace', 'names'] as const
 export type EntryRight = (typeof RIGHTS)[number]
 
-/** The role of people that allows the same. The keys remain for `--json`. */
+/** Maps each permission level to the equivalent user role. The keys are still used in `--json` output. */
 export const ROLE_OF: Readonly<Record<EntryRight, PersonRole>> = {
   change: 'edit',
   read: 'read',
@@ -37,7 +40,9 @@ export function rightOn(
   return writes ? 'replace' : may('read', `${mount}/metadata/${path}`) ? 'names' : undefined
 }
 
-/** Where a Vault with these auth methods lists those who hold policies. */
+/**
+ * Returns the API folders that list the users, groups and roles that can hold policies, for the specified auth methods.
+ */
 export function holderFolders(
   methods: Iterable<readonly [string, { readonly type: string }]>,
 ): { folder: string; kind: string }[] {

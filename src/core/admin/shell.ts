@@ -1,8 +1,8 @@
 /**
- * Writes `vault` commands for the administrator of a Vault, as a POSIX shell script. Pure.
+ * Generates a POSIX shell script of `vault` commands for a Vault administrator. Pure.
  *
- * Invariant: names are quoted, and policies and roles are in here-documents that the shell does not expand, so no text from
- * plenum.yaml or Vault becomes a command.
+ * Invariant: names are quoted, and policies and roles are in here-documents that the shell does not expand, so no text
+ * from plenum.yaml or Vault can be run as a command.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -10,24 +10,27 @@ import { printableJson } from '../../base/text/printable.ts'
 import { REVOCATION_HEAD, type RolePlace } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
-/** Says where the output belongs. The names of hubs and environments cannot end a comment. */
+/**
+ * Returns a comment line that identifies the target Vault. Hub and environment names cannot contain anything that would
+ * end the comment.
+ */
 export function heading({ hub, environment }: Pick<OpenHub, 'hub' | 'environment'>): string {
-  return `# For the administrator of the Vault of hub ${hub.name}, environment ${environment}. Printed by Plenum.`
+  return `# Commands for the Vault administrator of hub ${hub.name}, environment ${environment}. Printed by Plenum.`
 }
 
-/** The script stops at the first command that fails. */
+/** Assembles the blocks into a script that stops at the first failing command. */
 export function script(open: Pick<OpenHub, 'hub' | 'environment' | 'target'>, blocks: readonly string[]): string {
   const namespace = open.target.kind === 'remote' ? open.target.namespace : undefined
   const start = [
     heading(open),
-    "# Review it, then run it with sh, with VAULT_ADDR and an administrator's token.",
+    "# Review this script, then run it with sh. Set VAULT_ADDR and use an administrator's token.",
     'set -eu',
     'export VAULT_FORMAT=table',
-    '# Without this, vault does not retry a request that a rate limit has refused. Ten retries take about a minute.',
+    '# By default, vault does not retry rate-limited requests. Ten retries take about a minute.',
     'export VAULT_MAX_RETRIES="${VAULT_MAX_RETRIES:-10}"',
     ...(namespace === undefined ? [] : [`export VAULT_NAMESPACE=${shellQuote(namespace)}`]),
     'stop() { printf \'%s\\n\' "$1" >&2; exit 1; }',
-    "# OpenBao's command takes the same arguments. It reads the VAULT_ variables, but prefers its own.",
+    "# OpenBao's CLI accepts the same arguments. It reads the VAULT_ variables, but its own BAO_ variables take precedence.",
     'if ! command -v vault >/dev/null; then',
     "  command -v bao >/dev/null || stop 'This script needs vault or bao on the PATH.'",
     `  vault() { BAO_FORMAT=table ${namespace === undefined ? '' : 'BAO_NAMESPACE="$VAULT_NAMESPACE" '}bao "$@"; }`,
@@ -59,8 +62,9 @@ export function writeJson(path: string, settings: Json): string {
 }
 
 /**
- * Stops the script if one of these policies has another first line or other revocations than the given text. Policies have
- * no check-and-set, and a script may be run days later, so it could otherwise undo a revocation or replace another's policy.
+ * Returns shell code that stops the script if a stored policy's first line or revocations differ from the expected
+ * text. Policies have no check-and-set and the script may run days later, so it could otherwise undo a revocation or
+ * replace someone else's policy.
  */
 export function requireUnchanged(policies: readonly (readonly [name: string, text: string])[]): string {
   const stamp = (text: string): string =>
@@ -69,18 +73,21 @@ export function requireUnchanged(policies: readonly (readonly [name: string, tex
       .filter((line, index) => index === 0 || line.startsWith(REVOCATION_HEAD))
       .join('\n')
   return [
-    '# Stop if a policy of one of these names belongs to somebody else, or has other revocations than when this was printed.',
+    '# Stop if any of these policies belongs to someone else, or its revocations changed after this script was generated.',
     'policies=$(vault policy list)',
     'exists() { printf \'%s\\n\' "$policies" | grep -qxF "$1"; }',
     'expect() {',
     `  ! exists "$1" || [ "$(vault policy read "$1" | sed -n '1p;/^${REVOCATION_HEAD}/p')" = "$2" ] ||`,
-    '    stop "Nothing was changed: policy $1 is not what Plenum saw. Have the commands printed again."',
+    '    stop "Nothing was changed: policy $1 is not what Plenum expected. Ask for this script to be generated again."',
     '}',
     ...policies.map(([name, text]) => `expect ${shellQuote(name)} ${shellQuote(stamp(text))}`),
   ].join('\n')
 }
 
-/** `all` has the words that a token's `field` must have. Those of one list must all be there; any list will do. */
+/**
+ * Returns shell code that revokes matching tokens. A token matches if its `field` contains every word of at least one
+ * list in `all`.
+ */
 export function revokeTokens(field: 'policies' | 'meta', all: readonly (readonly string[])[]): string {
   const has = (words: readonly string[]): string => words.map((word) => `has ${shellQuote(word)}`).join(' && ')
   return [

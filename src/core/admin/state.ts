@@ -1,4 +1,6 @@
-/** The mounts, policies and roles of a confined hub: the optional ones, and how they compare with Vault. */
+/**
+ * Defines the optional policies and roles of a confined hub, and compares its mounts, policies and roles with Vault.
+ */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import {
@@ -37,15 +39,18 @@ import {
 import { type OperationOptions, silent, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
-/** What a hub has only on request. Once a part is in Vault, every plan of the whole hub compares it. */
+/**
+ * A set of policies and roles that a hub gets only on request. Once a part exists in Vault, every plan of the whole hub
+ * includes it.
+ */
 export type OptionalPart = 'people' | typeof TIMER.rotate | typeof TIMER.monitor | typeof TIMER.backup
 const OPTIONAL_PARTS: readonly OptionalPart[] = ['people', TIMER.rotate, TIMER.monitor, TIMER.backup]
 
-export const ASK_ADMINISTRATOR = "`plenum admin` prints the commands for Vault's administrator"
+export const ASK_ADMINISTRATOR = "run `plenum admin` to print the commands for Vault's administrator"
 
 type Declaring = Pick<OpenHub, 'hub' | 'target'>
 
-/** `occupied` is that of the plan. Pure. */
+/** Returns the desired policies and roles of an optional part. `occupied` comes from `Plan.occupied`. Pure. */
 export function settingsOfPart(
   open: Declaring,
   part: OptionalPart,
@@ -83,8 +88,8 @@ export interface ConfinedOptions extends OperationOptions {
 }
 
 /**
- * A confined policy names a new project's policies and roles only after the administrator has created them. So a declared one
- * that the token may not read is planned as a new one. Pure.
+ * Treats declared policies and roles that the token may not read as missing, so that the plan creates them. A confined
+ * policy only covers a new project's policies and roles after the administrator has created them. Pure.
  */
 export function hiddenAsMissing(actual: readonly Actual[], declared: ReadonlySet<string>): Actual[] {
   return actual.filter(({ kind, address }) => kind !== 'hidden' || !declared.has(address) || !isPolicyOrRole(address))
@@ -95,9 +100,9 @@ function isPolicyOrRole(address: string): address is Address {
 }
 
 /**
- * Turns each change of a mount, auth method, policy or role into a blocked one, whatever the token may do. What the token
- * cannot read is blocked too. What only the role `read` or the index needs is a warning, so that an upgrade stops no
- * pipeline.
+ * Marks every change to a mount, auth method, policy or role as blocked, regardless of the token's permissions. Objects
+ * that the token cannot read are blocked too. Changes that only the `read` role or the index needs produce just a
+ * warning, so that upgrading Plenum does not break pipelines.
  * @throws {VaultError}
  */
 export async function leaveToAdministrator(
@@ -114,7 +119,10 @@ export async function leaveToAdministrator(
   const stored = [...actual, ...optional.actual].filter(isSettings)
   const hidden = new Set<string>(actual.flatMap(({ kind, address }) => (kind === 'hidden' ? address : [])))
   const unseen = wanted.filter(({ address }) => plan.hidden.includes(address))
-  /** Whether the stored policy, without its leftovers, is the wanted one after `edit`. `both` is applied to each. */
+  /**
+   * Checks whether the stored policy, without its leftover rules, equals the desired policy after `edit`. `both` is
+   * applied to both policies before they are compared.
+   */
   const isStoredAs = ({ action, address }: Change, edit = asItIs, both = asItIs): boolean => {
     const [one, there] = [wanted, stored].map(
       (all) => all.find((other) => other.address === address)?.settings['rules'],
@@ -137,7 +145,7 @@ export async function leaveToAdministrator(
   if (upgrades.length > 0 && needed.length === 0)
     warn(
       options.observer,
-      "Vault's policies lack rules of this release: for the role read, people's access to shared entries, or the web UI's index",
+      "Vault's policies are missing rules that this release adds for the `read` role, user access to shared entries, or the web UI's index",
       ASK_ADMINISTRATOR,
       'apply-left-to-operator',
     )
@@ -145,7 +153,7 @@ export async function leaveToAdministrator(
     const text = hidden.has(address) ? 'is missing, or this token may not read it' : BLOCKED[action]
     return { kind, address, text, hint: ASK_ADMINISTRATOR }
   })
-  // A token that sees less than the operator cannot tell whether these are gone.
+  // A token with less access than the operator cannot tell whether the hidden policies and roles have been deleted.
   const unknown = plan.hidden.filter(isPolicyOrRole).map((address): Blocked => {
     const kind = address.startsWith('role:') ? 'role' : 'policy'
     return { kind, address, text: 'is no longer declared, and this token may not read it', hint: ASK_ADMINISTRATOR }
@@ -177,7 +185,10 @@ export function isOfAdministrator({ kind }: Pick<Change, 'kind'>): boolean {
   return kind === 'mount' || kind === 'auth' || kind === 'policy' || kind === 'role'
 }
 
-/** Empty unless Vault has the part's first policy, or the part is being added. */
+/**
+ * Reads the desired and actual state of an optional part. Both are empty unless the part's first policy exists in Vault
+ * or the part is being added.
+ */
 async function readPart(
   open: Declaring,
   part: OptionalPart,
@@ -203,7 +214,7 @@ async function readPart(
     }
     const rules = await unlessDenied(() => readPolicy(client, idOf(address), signal))
     if (rules === undefined || rules === 'hidden') return []
-    // The policy of a timer has no mark, but its first line names the hub.
+    // A timer's policy has no ownership mark, but its first line identifies the hub.
     const wanted = desired[0]?.settings['rules']
     const managed = typeof wanted === 'string' && wanted.startsWith(`${rules.split('\n', 1)[0]}\n`)
     return [{ kind: 'policy', address, settings: { rules }, managed }]
@@ -211,16 +222,19 @@ async function readPart(
   return { desired, actual: actual.flat() }
 }
 
-/** For work that needs the hub's roles, such as issuing credentials. @throws {CommandError} */
+/**
+ * Throws if any of the hub's roles is missing. Call it before work that needs them, such as issuing credentials.
+ * @throws {CommandError}
+ */
 export function requireRoles({ hub }: Declaring, { administrator }: Plan): void {
   const missing = (administrator?.changes ?? []).filter(({ action, kind }) => action === 'create' && kind === 'role')
   if (missing.length === 0) return
   const isFirst = missing.some(({ address }) => idOf(address) === operatorName(hub))
   throw new CommandError(
     'administrator-needed',
-    `missing in Vault, or hidden from this token: ${missing.map(({ address }) => `role ${idOf(address)}`).join(', ')}`,
+    `not found in Vault, or not readable with this token: ${missing.map(({ address }) => `role ${idOf(address)}`).join(', ')}`,
     {
-      hint: `${isFirst ? ASK_ADMINISTRATOR.replace('admin`', 'admin --offline`') : ASK_ADMINISTRATOR}; then run this again`,
+      hint: `${isFirst ? ASK_ADMINISTRATOR.replace('admin`', 'admin --offline`') : ASK_ADMINISTRATOR}, and try again once they have been run`,
     },
   )
 }

@@ -1,8 +1,9 @@
 /**
  * Reads what a project declared at an earlier apply.
  *
- * A team's pipeline writes that team's catalog, so the catalog proves nothing about anybody else. Where teams have
- * folders, an apply of the whole hub therefore stores a second copy, at a path that no team may write.
+ * A team's pipeline writes that team's catalog, so the catalog cannot be trusted for decisions that affect other teams.
+ * If teams have their own folders, an apply of the whole hub therefore stores a second copy at a path that no team may
+ * write.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { parseRecord } from '../../base/json/record.ts'
@@ -12,7 +13,7 @@ import { listAllSecrets, readSecret, type VaultClient } from '../../vault/index.
 import { z } from 'zod'
 import { unlessDenied } from './unreadable.ts'
 
-/** Enough for 100,000 entries. */
+/** The maximum number of parts in a catalog, enough for 100,000 entries. */
 export const MAX_PARTS = 200
 
 /** The number of versions that Vault keeps by default. */
@@ -32,8 +33,8 @@ const PART = z.object({
 })
 
 /**
- * The entries of a project at the last apply of the whole hub. `team` is the project's name in Vault. Undefined if no
- * such apply has stored them, or the token may not read them.
+ * Returns a project's entries as of the last apply of the whole hub. `team` is the project's name in Vault. Returns
+ * undefined if no such apply has stored them, or the token may not read them.
  * @throws {VaultError}
  */
 export function readAppliedCatalog(
@@ -45,7 +46,7 @@ export function readAppliedCatalog(
   return readCatalog(client, hub, appliedCatalogName(team), signal)
 }
 
-/** As `readAppliedCatalog`, for any name in the folder of catalogs. One that is malformed counts as absent. */
+/** Like `readAppliedCatalog`, but reads any catalog by name. A malformed catalog is treated as missing. */
 export async function readCatalog(
   client: VaultClient,
   hub: Hub,
@@ -70,8 +71,9 @@ export interface DeclaredPaths {
 }
 
 /**
- * The paths at which any project has declared an entry. Older versions of the catalogs count too, because an apply
- * that leaves a move undone still publishes the new paths. @throws {VaultError}
+ * Returns every path at which a project has declared an entry. Older catalog versions are included, because an apply
+ * publishes the new paths even if it does not complete a move.
+ * @throws {VaultError}
  */
 export async function readDeclaredPaths(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<DeclaredPaths> {
   const { mount } = hub.vault

@@ -12,10 +12,13 @@ const REFERENCE = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('vault'), path: z.string(), field: z.string() }),
 ])
 
-/** Vault keeps so many by default. */
+/** The number of versions that Vault keeps by default. */
 const MAX_VERSIONS = 10
 
-/** As of the last apply of the whole hub. Undefined if there is no record of one. @throws {VaultError} */
+/**
+ * Returns a project's references as of the last apply of the whole hub, or undefined if no such apply is recorded.
+ * @throws {VaultError}
+ */
 export async function readAppliedReferences(
   client: VaultClient,
   hub: Hub,
@@ -27,8 +30,8 @@ export async function readAppliedReferences(
 }
 
 /**
- * The references in each version of a project's own catalog, with the time at which Vault stored that version. The team
- * can write the references, but not the time.
+ * Returns the references in each version of a project's own catalog, with the time at which Vault stored that version.
+ * The team can write the references, but cannot forge the time.
  * @throws {VaultError}
  */
 export async function readClaimTimes(

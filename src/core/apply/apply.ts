@@ -1,10 +1,10 @@
 /**
- * Carries out a plan: writes to Vault what the plan says, and deletes what it says. This is the only bulk writer.
+ * Executes a plan's writes and deletions in Vault. This is the only module that writes in bulk.
  *
- * The work is done in stages: mount and auth method, policies, roles, moves, entries, copies, then deletions.
- * Inside a stage a limited number of changes run in parallel. When a change fails, the changes that depend on it are
- * skipped, and all others go on. Each change is either finished or not begun: an interruption
- * waits for those under way.
+ * The work runs in stages: mount and auth method, policies, roles, moves, entries, copies, then deletions. Within a
+ * stage, a limited number of changes run in parallel. If a change fails, the changes that depend on it are skipped and
+ * all others continue. An interruption waits for the changes in progress, so each change is either finished or not
+ * started.
  */
 import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
 import { type Hub, type HubAccess, isPipelineRole, type ResolvedEntry, rolePlaceOf } from '../../hub/index.ts'
@@ -27,21 +27,21 @@ export interface ApplyOptions extends PromptOptions {
   readonly access: HubAccess
   /** The resolved entries of the hub that the plan was made for. */
   readonly resolved: readonly ResolvedEntry[]
-  /** Who applies, for the change records. Default: none are written. */
+  /** Identifies who is applying, for the change records. By default, no change records are written. */
   readonly recording?: Recording
-  /** Changes under way at once. */
+  /** The maximum number of concurrent changes. */
   readonly concurrency: Bound
-  /** Bytes of a cryptographic generator, for `generate`. */
+  /** A cryptographically secure source of random bytes, for `generate`. */
   readonly random: (bytes: number) => Buffer
   readonly onResult?: ((result: ChangeResult) => void) | undefined
   readonly onProgress?: ((done: number, total: number) => void) | undefined
-  /** Once it aborts, nothing more is begun. What is under way is finished. */
+  /** After an abort, no new changes are started. Changes in progress are finished. */
   readonly signal?: AbortSignal | undefined
-  /** Has no effect: the client waits for a new mount. */
+  /** Ignored: the client itself waits for a new mount to become ready. */
   readonly sleep?: ((ms: number) => Promise<void>) | undefined
 }
 
-/** Never rejects because of a change: the report says what became of each. */
+/** Executes the plan. A failed change never rejects the promise: the report contains the outcome of each change. */
 export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<ApplyReport> {
   const { concurrency, onResult, onProgress, signal } = options
   const resolved = new Map(options.resolved.map((one) => [addressOf(one.entry.kind, one.entry.id), one]))
@@ -66,12 +66,13 @@ export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<Appl
 
 const FIRST_STAGES: readonly (readonly ResourceKind[])[] = [['mount', 'auth'], ['policy'], ['role']]
 const ENTRIES: readonly ResourceKind[] = ['connection', 'variable', 'secret']
-/** A role is deleted before its policies, because they show that the role is Plenum's. */
+/** A role is deleted before its policies, because the policies are what identify the role as Plenum's. */
 const LAST_STAGES: readonly (readonly ResourceKind[])[] = [ENTRIES, ['role'], ['policy']]
 
 function stagesOf(hub: Hub, changes: readonly Change[], sources: Sources): Change[][] {
   const writes = changes.filter(({ action }) => action !== 'delete')
-  // A pipeline's roles go first, because the operator's policy loses the right to them together with the pipeline.
+  // Delete a removed pipeline's roles first, because the operator's updated policy no longer has permission to delete
+  // them.
   const isEarly = ({ action, kind, address }: Change): boolean =>
     action === 'delete' && kind === 'role' && isPipelineRole(hub, rolePlaceOf(idOf(address)).name)
   const deletions = changes.filter((change) => change.action === 'delete' && !isEarly(change))
@@ -96,13 +97,15 @@ function executor(
   const { client, hub, random, recording } = options
   const kv = kvMount(client, hub.vault.mount, recording)
   const entries: EntryWriter = { kv, client, hub, mount: hub.vault.mount, places: placesOf(hub), random }
-  /** The version that each moved entry has at its new path. A change of its fields follows that one. */
+  /**
+   * The version of each moved entry at its new path. A later change to the entry's fields uses it for check-and-set.
+   */
   const moved = new Map<Address, number>()
   return async (planned) => {
     if (planned.action === 'delete') return deleteObject(planned, { client, hub, kv })
     const { kind, address, place, cas } = planned
     if (place?.kind === 'move' || place?.kind === 'copy') {
-      // While a hub moves, the first copy is the one in its owner's folder. An undeclared entry has no other.
+      // With `teams: moving`, the first copy is the one in the owner's folder. An undeclared entry has only that copy.
       const [first = place.path] = resolved.get(address)?.entry.copies ?? []
       const withHistory = place.kind === 'move' || (hub.teams === 'moving' && place.path === first)
       try {

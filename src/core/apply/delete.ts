@@ -1,7 +1,7 @@
 /**
- * Deletes what the hub no longer declares. Of an original only the version that the plan saw is deleted, and softly: the
- * metadata and the older versions stay, and `undelete` brings the version back. Policies and roles have no versions, so
- * it is checked once more that they are still Plenum's.
+ * Deletes what the hub no longer declares. For an original entry, only the version that the plan saw is soft-deleted:
+ * the metadata and older versions remain, and `undelete` restores it. Policies and roles have no versions, so Plenum
+ * checks again that it still owns them before deleting.
  */
 import { hasDenial, type Hub, namePrefix, rolePlaceOf } from '../../hub/index.ts'
 import { type Change, idOf, type ResourceKind } from '../plan/index.ts'
@@ -24,7 +24,7 @@ interface Deleter {
   readonly kv: KvMount
 }
 
-/** Never rejects. */
+/** Deletes one object. Never rejects: errors are returned in the outcome. */
 export async function deleteObject(change: Change, deleter: Deleter): Promise<Outcome> {
   try {
     return await DELETE[change.kind](change, deleter)
@@ -53,12 +53,13 @@ async function deleteOwnRole({ address }: Change, { client, hub }: Deleter): Pro
 
 async function deleteEntry({ kind, address, cas, place }: Change, { kv, hub }: Deleter): Promise<Outcome> {
   const path = place?.path ?? `${placesOf(hub).find((one) => one.kind === kind)?.folder ?? ''}/${idOf(address)}`
-  // Whoever reads a folder can ask for older versions, which often have the same password.
+  // Remove all versions of a surplus copy, because readers of the folder can request older versions, which often have
+  // the same password.
   await remove(kv, { path, version: cas }, place?.kind === 'surplus' ? 'all' : 'newest')
   return { status: 'applied', version: cas }
 }
 
-/** Keeps the mount, as others may use it. No plan asks to delete one. */
+/** Skips the deletion, because others may use the mount. Plans never request this. */
 async function keepMount(): Promise<Outcome> {
   return { status: 'skipped', reason: 'mounts and auth methods are never deleted' }
 }

@@ -1,4 +1,6 @@
-/** Reads one path of Vault into the form in which the plan compares it. Values become fingerprints and are not kept. */
+/**
+ * Reads one Vault path into the form that the plan compares. Values are converted to fingerprints and then discarded.
+ */
 import {
   flattenData,
   foldersOfProject,
@@ -34,7 +36,7 @@ interface ReaderOptions
   readonly places: readonly EntryFolder[]
   readonly sources: SourceBook
   readonly keepers: Keepers
-  /** Whether this Vault has team folders, or is to get them. */
+  /** Whether this Vault has team folders or is about to get them. */
   readonly hasTeams: boolean
 }
 
@@ -53,7 +55,7 @@ export class EntryReader {
     this.#options = options
   }
 
-  /** `path` is that of the entry, of a copy, or one that it had before. */
+  /** Reads a declared entry at `path`, which is its own path, the path of a copy, or a former path. */
   async declared(entry: DesiredEntry, path: string): Promise<ActualEntry | undefined> {
     const { hub, places, sources, keepers, undeclared = 'read', exactNumbers = false, signal } = this.#options
     const { kind, address } = entry
@@ -90,7 +92,10 @@ export class EntryReader {
     return { ...found, keptBy, managed: found.managed && undeclared === 'read' }
   }
 
-  /** `isStranger`: whether nobody declares what is in one of the hub's folders. Else it is only the source of a value. */
+  /**
+   * Reads a path that no declared entry uses. `isStranger` is true for an undeclared entry in one of the hub's folders.
+   * Otherwise the path is only read as the source of a `vault` reference.
+   */
   async undeclared(path: string, isStranger: boolean): Promise<ActualEntry | undefined> {
     const entry = isStranger ? await this.#stranger(path) : undefined
     if (this.#options.sources.has(path)) {
@@ -102,8 +107,8 @@ export class EntryReader {
   }
 
   /**
-   * Reads an entry that the hub does not declare. Its metadata shows whose it is. Only if it is Plenum's, and so may
-   * have to be deleted, is its newest version read, to see whether that is deleted already.
+   * Reads an entry that the hub does not declare. Its metadata identifies the owner. The newest version is read only if
+   * Plenum manages the entry and may need to delete it, to check whether it is already deleted.
    */
   async #stranger(path: string): Promise<ActualEntry | undefined> {
     const { hub, signal } = this.#options
@@ -135,7 +140,7 @@ export class EntryReader {
       managed,
       changedAt: read.updatedAt,
       liveSince: isGone || deleted ? undefined : newest?.createdAt,
-      // An entry that an import or sync brought is not declared, and Airflow reads it all the same.
+      // An imported or synced entry is undeclared, but Airflow still reads it, so its expiry matters.
       expiresAt: secret?.kind === 'found' && isBroughtIn(metadata) ? secret.expiresAt : undefined,
       digest,
       belongs,
@@ -160,19 +165,23 @@ function teamOf({ teams }: Hub, { kind, id, team }: Located): string | undefined
   return kind === 'secret' ? id.split('/')[0] : team
 }
 
-/** By its place, where the project has a folder of its own, else by its mark. Copies are their owners' business. */
+/**
+ * Checks whether an entry belongs to the project: by its path if it is in one of the project's own folders, otherwise
+ * by its marks. A copy belongs to the owner of the original.
+ */
 function isOfProject(hub: Hub, project: string, path: string, metadata: ActualEntry['metadata']): boolean {
   const own = hub.teams === 'apart' ? foldersOfProject(hub, project) : [projectFolder(hub, project)]
   if (own.some((folder) => path.startsWith(`${folder}/`))) return !isCopy(metadata)
   return isMarkedFor(metadata, hub.name) && projectNamed(hub, metadata[PROJECT]) === project
 }
 
-/** Where an entry belongs that nobody declares. Undefined when it stays where it is, or is deleted. */
+/** Returns where an undeclared entry should be stored, or undefined if it stays in place or will be deleted. */
 function belongingOf(hub: Hub, { kind, id, team }: Located, metadata: ActualEntry['metadata']): ActualEntry['belongs'] {
   if (kind === 'secret') return undefined
   const isKept = isMarkedFor(metadata, hub.name) && isBroughtIn(metadata)
   if (isKept && hub.teams === undefined) return { path: objectPath(hub.vault, kind, id) }
-  // The folder counts before the mark, which a team could write to plant an entry in the folder of another.
+  // The folder takes precedence over the mark, because a team could forge the mark to plant an entry in another team's
+  // folder.
   const project = isKept ? projectNamed(hub, team ?? metadata[PROJECT]) : undefined
   if (project !== undefined) return pathsOfObject(hub, kind, { id, project })
   return hub.teams === 'moving' && (isKept || !isMarked(metadata)) ? 'nowhere' : undefined

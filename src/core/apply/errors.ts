@@ -1,21 +1,21 @@
 /**
- * The errors of carrying out a plan, mostly about a value that cannot be put together. Their codes are stable. No
- * message holds a value.
+ * Errors from executing a plan, mostly for values that cannot be built. The codes are stable. Messages never contain a
+ * secret value.
  */
 import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type ApplyErrorCode =
-  /** A `prompt` value is needed and there is nobody to ask. */
+  /** A `prompt` value is needed, but Plenum cannot prompt. */
   | 'apply-no-prompt'
   /** The answer to a `prompt` was empty. */
   | 'apply-empty-answer'
-  /** What a `vault` reference points at does not exist. */
+  /** The target of a `vault` reference does not exist. */
   | 'apply-no-source'
-  /** What a `vault` reference points at cannot stand in this field. */
+  /** The target of a `vault` reference is not a valid value for this field. */
   | 'apply-source-type'
-  /** The plan names something that the hub given with it does not declare. */
+  /** The plan contains an object that the hub passed with it does not declare. */
   | 'apply-other-hub'
-  /** What `generate` asks for cannot be made. */
+  /** The alphabet of a `generate` value is invalid. */
   | 'apply-alphabet'
 
 export class ApplyError extends CodedError<ApplyErrorCode> {

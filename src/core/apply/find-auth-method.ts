@@ -1,4 +1,4 @@
-/** Finds an auth method, also with a token that may not list all of them. */
+/** Finds an auth method, even with a token that may not list auth methods. */
 import { type AuthMountInfo, readAuthMounts, readMount, type VaultClient } from '../../vault/index.ts'
 import { unlessDenied } from './unreadable.ts'
 

@@ -1,4 +1,4 @@
-/** Finds the declared role that an address of a plan means. */
+/** Finds the declared role that a plan address refers to. */
 import { type HubAccess, placeOfRole, roleIdOf, type VaultRole, vaultRoles } from '../../hub/index.ts'
 import { type Address, idOf } from '../plan/index.ts'
 

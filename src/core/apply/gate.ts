@@ -1,6 +1,6 @@
 /**
- * Decides whether a change may begin: what it depends on must be in place, the user must not have interrupted, and
- * Vault must still answer. So a server that is down gives a few errors, not ten thousand.
+ * Decides whether a change may start: its dependencies must be in place, the user must not have interrupted, and Vault
+ * must still be responding. An outage therefore produces a few errors instead of thousands.
  */
 import { folderOfPolicy, type Hub, type HubAccess, layoutPolicies, rolePlaceOf } from '../../hub/index.ts'
 import { type Address, addressOf, type Change, idOf, type Plan } from '../plan/index.ts'
@@ -9,7 +9,7 @@ import type { Outcome } from './report.ts'
 import { roleAt } from './find-role.ts'
 import type { Sources } from './waves.ts'
 
-/** Failures that the next request would meet as well. */
+/** Error codes that indicate an outage, so the next request would fail too. */
 const OUTAGES: ReadonlySet<VaultErrorCode> = new Set([
   'vault-unreachable',
   'vault-timeout',
@@ -19,7 +19,7 @@ const OUTAGES: ReadonlySet<VaultErrorCode> = new Set([
   'vault-rate-limited',
 ])
 
-/** After so many of them in a row, without a success between, nothing more is begun. */
+/** No more changes are started after this many consecutive outage errors. */
 const MAX_OUTAGES = 10
 
 interface GateOptions {
@@ -32,21 +32,28 @@ interface GateOptions {
 
 export class Gate {
   readonly #options: GateOptions
-  /** Everything that is not in Vault as declared. */
+  /** The addresses of objects that do not match their declaration in Vault. */
   readonly #undone: Set<Address>
-  /** The first policy, role or auth method that is not as declared. Nothing moves away from its readers then. */
+  /**
+   * The first policy, role or auth method that does not match its declaration. While this is set, no entry is moved or
+   * removed from its old path, because clients could lose access.
+   */
   #lackingAccess: Address | undefined
-  /** The first entry that is not at all of its paths. The roles that read the old paths stay then. */
+  /**
+   * The first entry that is missing from one of its paths. While this is set, the roles that read the old paths are not
+   * deleted.
+   */
   #unplaced: Address | undefined
   #outages = 0
 
   constructor(options: GateOptions) {
     this.#options = options
-    // A role must not hand out a policy with other rules. A drifted entry stops nothing: others take the value that
-    // Vault has.
+    // A drifted policy blocks its roles, which must not grant unexpected rules. A drifted entry blocks nothing: entries
+    // that refer to it use its current value in Vault.
     const { drifted, blocked, administrator } = options.plan
     this.#undone = new Set(drifted.flatMap(({ kind, address }) => (kind === 'policy' ? address : [])))
-    // The administrator deletes a reader's role only after its entries have moved.
+    // Pending deletions must not block moves, because the administrator deletes a client's role only after its entries
+    // have moved.
     const leaving = new Set(
       administrator?.changes.flatMap(({ action, address }) => (action === 'delete' ? address : [])),
     )
@@ -56,16 +63,16 @@ export class Gate {
 
   reasonToSkip(change: Change): string | undefined {
     if (this.#options.signal?.aborted === true) return 'interrupted'
-    if (this.#outages >= MAX_OUTAGES) return 'Vault does not answer any more'
+    if (this.#outages >= MAX_OUTAGES) return 'Vault has stopped responding'
     const missing =
       this.#dependenciesOf(change).find((address) => this.#undone.has(address)) ?? this.#holdingBack(change)
-    return missing === undefined ? undefined : `${missing} is not in Vault as declared`
+    return missing === undefined ? undefined : `depends on ${missing}, which does not match its declaration in Vault`
   }
 
   note(change: Change, outcome: Outcome): void {
     if (outcome.status !== 'applied') {
       const { address, action, place } = change
-      // One copy that fails does not keep the others old.
+      // A failed copy must not block updates to the entry's other copies.
       if (place?.kind !== 'copy') this.#undone.add(address)
       if (place !== undefined) this.#unplaced ??= address
       if (isAccess(change) && action !== 'delete') this.#lackingAccess ??= address
@@ -75,7 +82,10 @@ export class Gate {
     else if (outcome.status !== 'skipped') this.#outages = 0
   }
 
-  /** Keeps the old way to a secret open as long as the new one is not complete. */
+  /**
+   * Returns the object that blocks this change, if the change would remove the old access to a secret before the new
+   * access is in place.
+   */
   #holdingBack({ action, kind, address, place }: Change): Address | undefined {
     if (place?.kind === 'move' || place?.kind === 'surplus') return this.#lackingAccess
     if (action !== 'delete' || (kind !== 'role' && kind !== 'policy')) return undefined

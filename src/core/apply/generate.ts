@@ -1,15 +1,14 @@
 /**
- * Makes random values for `generate`. Every character of the alphabet is equally likely, however many there are.
+ * Generates random values for `generate`. Every character of the alphabet is equally likely, for any alphabet size.
  *
- * For this a random byte is used only if it is below the largest multiple of the number of characters. Otherwise the
- * first characters would be more likely than the others.
+ * To avoid modulo bias, a random byte is used only if it is below the largest multiple of the alphabet size.
  */
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { ApplyError } from './errors.ts'
 
 interface Recipe {
   readonly length: number
-  /** The characters themselves, 2 to 256 of them. */
+  /** The characters to choose from, 2 to 256 of them. */
   readonly alphabet: string
 }
 
@@ -18,7 +17,7 @@ export function generateValue({ length, alphabet }: Recipe, random: (bytes: numb
   if (characters.length < 2 || characters.length > 256) {
     throw new ApplyError(
       'apply-alphabet',
-      `a value cannot be made of ${characters.length} different characters: 2 to 256 are possible`,
+      `cannot generate a value: the alphabet must have 2 to 256 distinct characters, but has ${characters.length}`,
     )
   }
   const limit = 256 - (256 % characters.length)
@@ -33,7 +32,7 @@ export function generateValue({ length, alphabet }: Recipe, random: (bytes: numb
   return sensitive(value)
 }
 
-/** 32 random bytes in base64url with padding, which is the only form that Airflow accepts. */
+/** Returns 32 random bytes in padded base64url, the only format that Airflow accepts. */
 export function generateFernetKey(random: (bytes: number) => Uint8Array): Sensitive<string> {
   return sensitive(
     btoa(String.fromCharCode(...random(32)))

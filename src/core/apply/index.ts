@@ -1,4 +1,4 @@
-/** Reads what Vault has, for the plan, and carries a plan out. */
+/** Reads Vault's current state for planning, and executes plans. */
 export { type ApplyOptions, applyPlan } from './apply.ts'
 export { readAppliedCatalog, readCatalog } from './applied-catalog.ts'
 export { ApplyError } from './errors.ts'

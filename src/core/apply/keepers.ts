@@ -1,13 +1,13 @@
 /**
- * Finds out whether what is stored under a declared id in the folder of another team still belongs to that team.
+ * Decides whether an entry that is stored under a declared id in another team's folder still belongs to that team.
  *
- * An entry leaves a team when that team has given up its declaration, or when the operator orders the move. A team can
- * write the marks in its folder and its own catalog, and so could push an entry with a value that it knows to a team
- * that is about to declare that id. These two therefore count only for the operator, who confirms the plan, or while
- * the hub has no applied catalog yet.
+ * An entry leaves a team when the team removes its declaration, or when the operator orders the move. A team can write
+ * both the marks in its folder and its own catalog, so it could use them to push an entry whose value it knows to a
+ * team that is about to declare that id. The marks and the team's catalog are therefore trusted only when the operator
+ * runs and confirms the plan, or while the hub has no applied catalog yet.
  *
- * On a shared Vault, the common folder also has entries of people outside the hub. One that the hub has neither marked
- * nor declared at that path moves only on the operator's order.
+ * On a shared Vault, the common folder also contains entries of users outside the hub. An entry that the hub has
+ * neither marked nor declared at that path moves only if the operator orders it.
  */
 import {
   type CatalogEntry,
@@ -37,7 +37,7 @@ type Declared = ReadonlySet<string> | undefined
 export class Keepers {
   readonly #client: VaultClient
   readonly #options: Options
-  /** The rules of the hub's policies as Vault has them, by name. */
+  /** The rules of the hub's policies as stored in Vault, by policy name. */
   readonly #policies: ReadonlyMap<string, string>
   readonly #catalogs = new Map<string, Promise<[applied: Declared, own: Declared]>>()
   readonly #granted = new Map<string, ReadonlySet<string>>()
@@ -53,14 +53,20 @@ export class Keepers {
     )
   }
 
-  /** Whether a run for one project has to leave this path out, because the last apply of the whole hub found it in use. */
+  /**
+   * Checks whether a single-project run must skip this path, because the last apply of the whole hub found it occupied.
+   */
   isClosed({ team }: DesiredEntry, path: string): boolean {
     if (team === undefined || typeof this.#options.undeclared !== 'object') return false
     this.#closed ??= new Set(copiesLeftOut(this.#policies.get(teamCiName(this.#options.hub, team)) ?? ''))
     return this.#closed.has(path)
   }
 
-  /** `folder` is the name of the team folder that `found` is in. @throws {VaultError} */
+  /**
+   * Returns the other team that still owns `found`, if any. `folder` is the name of the team folder that contains
+   * `found`.
+   * @throws {VaultError}
+   */
   async of(entry: DesiredEntry, found: ActualEntry, folder: string | undefined): Promise<ActualEntry['keptBy']> {
     const { hub, handOver } = this.#options
     if (hub.teams === undefined || entry.kind === 'secret' || found.path === entry.path) return undefined
@@ -68,13 +74,13 @@ export class Keepers {
     const team = folder ?? this.#teamInCommonFolder(found)
     if (handOver?.has(entry.address) === true) return undefined
     const { metadata, deleted, version, managed } = found
-    // Nothing of it can be read any more.
+    // The entry's only version is deleted, so nothing readable is left.
     if (deleted && version === 1) return undefined
     if (team === undefined || team === owner)
       return folder === undefined && !managed ? this.#outsider(found) : undefined
     const isForCopy = entry.copies?.includes(found.path) === true
     const isOpen = isForCopy && this.#mayWrite(owner, found.path)
-    // The marks of a copy stay when sharing ends, and the team may have written its own entry there since.
+    // A copy's marks remain after sharing ends, and the team may since have written its own entry at that path.
     if (isCopy(metadata) && (!isForCopy || isOpen || isUnchangedCopy(metadata, version))) return undefined
     const kept = { team, mayBeCopy: isOpen && !isMarked(metadata), mayBeGivenUp: false }
     if (typeof this.#options.undeclared === 'object') return kept
@@ -85,20 +91,21 @@ export class Keepers {
     return applied === undefined || (await this.#runsAsOperator()) ? undefined : { ...kept, mayBeGivenUp: true }
   }
 
-  /** `found` is in the common folder, and has no mark of this hub. */
+  /** Decides who owns an entry that is in the common folder and has none of this hub's marks. */
   async #outsider({ path }: ActualEntry): Promise<ActualEntry['keptBy']> {
     const { hub, signal } = this.#options
     const hasCommon = this.#policies.has(layoutPolicies(hub)[0])
     this.#declaredPaths ??= readDeclaredPaths(this.#client, hub, signal)
     const { paths, hasAppliedCatalog } = await this.#declaredPaths
-    // Until teams are apart, no team has a role that could forge its catalog.
+    // Before `teams: apart`, no team has a role that could forge its catalog.
     if (paths.has(path) && (hasCommon || !hasAppliedCatalog || (await this.#runsAsOperator()))) return undefined
     return { team: '', mayBeCopy: false, mayBeGivenUp: true, isOutsider: true }
   }
 
   /**
-   * Once teams are apart, the common folder has what belongs to no team of the hub. The exceptions are an
-   * entry that is marked for a project, and the folder of a removed team, whose variables look like `team/key`.
+   * Returns the team that owns an entry in the common folder, if any. With `teams: apart`, entries in that folder
+   * belong to no team, except for entries marked for a project and entries in a removed team's folder, whose variables
+   * look like `team/key`.
    */
   #teamInCommonFolder({ address, metadata }: ActualEntry): string | undefined {
     const { hub } = this.#options
@@ -110,7 +117,10 @@ export class Keepers {
     return rest.length > 0 && (!isMarked(metadata) || metadata[PROJECT] === first) ? first : undefined
   }
 
-  /** Whether the pipeline of a team may write this path already. Until teams are apart it has no role of its own. */
+  /**
+   * Checks whether a team's pipeline may already write this path. Before `teams: apart`, the pipeline has no role of
+   * its own.
+   */
   #mayWrite(team: string, path: string): boolean {
     const { hub } = this.#options
     const rules = this.#policies.get(teamCiName(hub, team))
@@ -142,7 +152,10 @@ function addressesOf(entries: readonly CatalogEntry[] | undefined): Declared {
   return entries && new Set(entries.map(({ kind, id }) => addressOf(kind, id)))
 }
 
-/** The operator writes the policy of CI, or in a confined hub issues its secret IDs. CI itself can do neither. */
+/**
+ * Checks whether the token is the operator's. The operator can write the CI policy or, in a confined hub, issue CI's
+ * secret IDs. CI itself can do neither.
+ */
 async function isOperator(client: VaultClient, hub: Hub, signal: AbortSignal | undefined): Promise<boolean> {
   const paths = [`sys/policies/acl/${namePrefix(hub)}ci`, `auth/approle/role/${namePrefix(hub)}ci/secret-id`]
   const may = await rightsOn(client, paths, signal)

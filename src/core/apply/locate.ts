@@ -1,5 +1,5 @@
 /**
- * The folders below the KV mount in which connections, variables and secrets are, and the way back from a path to its
+ * Lists the folders under the KV mount that contain connections, variables and secrets, and maps a path back to its
  * entry.
  */
 import { type Hub, OBJECT_KINDS, objectFolder } from '../../hub/index.ts'
@@ -7,9 +7,9 @@ import type { EntryKind } from '../plan/index.ts'
 
 export interface EntryFolder {
   readonly kind: EntryKind
-  /** Below the mount, without a slash at the end. */
+  /** The path under the mount, without a trailing slash. */
   readonly folder: string
-  /** The name of the folder, if it is a team's. */
+  /** The team's folder name, if this is a team folder. */
   readonly team?: string | undefined
 }
 
@@ -19,7 +19,10 @@ export interface Located extends Pick<EntryFolder, 'team'> {
   readonly id: string
 }
 
-/** `teams` are the names of team folders. They are no part of the ids in them. */
+/**
+ * Returns the hub's entry folders. `teams` lists the team folder names, which are not part of the ids of the entries in
+ * them.
+ */
 export function placesOf({ vault }: Hub, teams: readonly string[] = []): readonly EntryFolder[] {
   return [
     { kind: 'connection', folder: vault.connections },
@@ -30,8 +33,8 @@ export function placesOf({ vault }: Hub, teams: readonly string[] = []): readonl
 }
 
 /**
- * Finds the kind and id of the entry at a path. The longest folder that fits decides, as one may be inside another.
- * Undefined outside of all of them.
+ * Returns the kind and id of the entry at `path`, or undefined if the path is outside all folders. Folders may be
+ * nested, so the longest match wins.
  */
 export function locate(places: readonly EntryFolder[], path: string): Located | undefined {
   const inside = places.filter(({ folder }) => path.startsWith(`${folder}/`))

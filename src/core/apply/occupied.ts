@@ -1,6 +1,6 @@
 /**
- * Finds the paths of declared copies at which another team has an entry of its own. Whatever writes a team's policies
- * without comparing every entry has to leave these out, as a plan of the whole hub does.
+ * Finds the paths of declared copies where another team has its own entry. Code that writes a team's policies without
+ * comparing every entry must exclude these paths, as a plan of the whole hub does.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -16,7 +16,11 @@ import { readPolicy, readSecretVersions, type VaultClient } from '../../vault/in
 import { stateOf } from '../../vault/kv2-history.ts'
 import { unlessDenied } from './unreadable.ts'
 
-/** Looks only at paths that the owner's pipeline has no right on yet. One that may not be read counts. @throws {VaultError} */
+/**
+ * Returns the occupied paths. Checks only paths that the owner's pipeline cannot access yet, and treats unreadable
+ * paths as occupied.
+ * @throws {VaultError}
+ */
 export async function readOccupied(
   client: VaultClient,
   hub: Hub,
@@ -43,7 +47,10 @@ export async function readOccupied(
   return found.flat()
 }
 
-/** For each project, the copies that the policy of its pipeline opens now. @throws {VaultError} */
+/**
+ * Returns, for each project, the paths of the copies that its pipeline's policy currently grants access to.
+ * @throws {VaultError}
+ */
 export async function readGrantedCopies(
   client: VaultClient,
   hub: Hub,

@@ -1,8 +1,8 @@
 /**
- * Asks the user for all `prompt` values before the first write, one after another. So a user who cancels has changed
- * nothing, and no question appears between the lines of a progress bar.
+ * Prompts for all `prompt` values, one at a time, before the first write. Cancelling therefore changes nothing, and no
+ * prompt interrupts the progress bar.
  *
- * The plan says which values are needed: all those of a new entry, and those that an update adds.
+ * The plan determines which values are needed: all values of a new entry, and the values that an update adds.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { type DeclaredEntry, problemsOfResolved, type ResolvedEntry, type ValueProblem } from '../../hub/index.ts'
@@ -11,13 +11,19 @@ import type { Sensitive } from '../../base/sensitive/index.ts'
 import { ApplyError } from './errors.ts'
 
 export interface PromptOptions {
-  /** Called before the first write, one question at a time. Without it `prompt` values that are needed fail. */
+  /**
+   * Asks the user for a value. Called before the first write, one question at a time. If unset, entries that need a
+   * `prompt` value fail.
+   */
   readonly prompt?: ((question: string) => Promise<Sensitive<string>>) | undefined
-  /** Called for an answer that looks malformed, but may work. One that cannot work fails its entry. */
+  /**
+   * Called for an answer that looks malformed but may still work. An answer that is certainly invalid fails its entry
+   * instead.
+   */
   readonly onDoubtfulAnswer?: ((entry: DeclaredEntry, problem: ValueProblem) => void) | undefined
 }
 
-/** The answers for one entry, or why there are none. */
+/** The answers for one entry, or the error that prevented getting them. */
 export type Answers =
   | { readonly kind: 'answers'; readonly byField: ReadonlyMap<string, Sensitive<string>> }
   | { readonly kind: 'failed'; readonly error: unknown }
@@ -65,11 +71,14 @@ async function ask(
   try {
     for (const { field, text } of questions) {
       if (prompt === undefined) {
-        throw new ApplyError('apply-no-prompt', `${field} has to be entered by hand, but Plenum cannot ask for it here`)
+        throw new ApplyError(
+          'apply-no-prompt',
+          `${field} must be entered at a prompt, but Plenum cannot prompt in this session`,
+        )
       }
       const answer = await prompt(text)
       if (answer.reveal() === '')
-        throw new ApplyError('apply-empty-answer', `the answer for ${field} is empty: it needs a value`)
+        throw new ApplyError('apply-empty-answer', `the value entered for ${field} must not be empty`)
       byField.set(field, answer)
     }
     for (const problem of problemsOfResolved(resolved, byField)) {

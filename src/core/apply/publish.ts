@@ -1,6 +1,6 @@
 /**
- * Writes what people need who have no plenum.yaml at hand: each project's catalog, and the policies for people. Both
- * follow from the file alone and give nobody access by themselves, so they are no part of a plan.
+ * Publishes what users without a plenum.yaml need: each project's catalog, and the policies for users. Both are derived
+ * from the file alone and grant no access by themselves, so they are not part of a plan.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -35,11 +35,16 @@ import { isMarkedPolicy } from './read-access.ts'
 import { unlessDenied } from './unreadable.ts'
 
 interface CatalogOptions {
-  /** Only this project's catalog is written. */
+  /** If set, only this project's catalog is written. */
   readonly project?: string | undefined
-  /** The entries were just applied, so a run for the whole hub also stores the copies that no team may write. */
+  /**
+   * True if the entries were just applied. A run for the whole hub then also stores the applied catalogs, which no team
+   * may write.
+   */
   readonly isApplied?: boolean | undefined
-  /** The teams whose copy stays as it is, because an entry that they gave up has not moved yet. */
+  /**
+   * The teams whose applied catalog is left unchanged, because an entry that they no longer declare has not moved yet.
+   */
   readonly handingOver?: readonly string[] | undefined
   readonly signal: AbortSignal
 }
@@ -66,12 +71,12 @@ export async function publishCatalogs(
   )
   await mapBounded([...wanted], client.pace, async ([path, json]) => {
     const there = await readSecret(client, mount, path, { signal })
-    // A version with a deletion date is written again, which postpones the date or clears it.
+    // Rewrite an unchanged catalog if its version has a deletion date, to postpone or clear that date.
     if (there.kind === 'found' && there.expiresAt === undefined && there.data.reveal()['json'] === json) return
     try {
       await writeSecret(client, mount, path, sensitive({ json }), there.kind === 'absent' ? 0 : there.version, signal)
     } catch (error) {
-      // Another apply has written it in this moment, and its catalog is as good as ours.
+      // Ignore a conflict: a concurrent apply has just written the catalog, and its version is equally valid.
       if (!(error instanceof VaultError) || error.code !== 'vault-cas-mismatch') throw error
     }
   })
@@ -91,8 +96,8 @@ export async function publishCatalogs(
 }
 
 /**
- * Returns the names that somebody else's policies have, which stay as they are. Returns `hidden` if the token may not write
- * one of the policies, after writing the others.
+ * Writes the policies for users. Returns the names that were skipped because a policy that Plenum does not manage
+ * already uses them. Returns `hidden` if the token may not write one of the policies, after writing the others.
  * @throws {VaultError}
  */
 export async function publishPolicies(

@@ -1,6 +1,6 @@
 /**
- * Reads the policies and roles whose names have this hub's prefix. A policy is Plenum's when its first line is the
- * hub's mark. A role has no place for a mark, and is Plenum's when each of its policies is.
+ * Reads the policies and roles whose names have this hub's prefix. Plenum manages a policy if its first line is the
+ * hub's mark. A role cannot carry a mark, so Plenum manages a role if it manages all of the role's policies.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -32,13 +32,19 @@ export function policiesOfRole(settings: Readonly<Record<string, Json>>): string
   return Array.isArray(policies) ? (policies as readonly Json[]).filter((name) => typeof name === 'string') : []
 }
 
-/** What people and timers have is no part of a plan: `publish.ts`, `plenum people` and `cluster harden` write it. */
+/**
+ * Checks whether a policy or role belongs in the hub's plan. Those for users and timers do not: they are written by
+ * `publish.ts`, `plenum people` and `cluster harden`.
+ */
 function isOfHub(hub: Hub, name: string): boolean {
   if (isTimerRole(hub, name)) return false
   return name.startsWith(namePrefix(hub)) && !isGrantPolicy(hub, name) && !name.startsWith(personPolicyPrefix(hub))
 }
 
-/** In a confined hub, a name that is not listed may still exist: the list is as old as the operator's policy. */
+/**
+ * Returns the policy or role names to read. In a confined hub the declared names are always included, because the list
+ * comes from the operator's policy and may be out of date.
+ */
 function namesToRead(
   hub: Hub,
   access: HubAccess,
@@ -51,7 +57,10 @@ function namesToRead(
   ]
 }
 
-/** A confined token may not list policies or roles, but the operator's policy names those of the hub. */
+/**
+ * Lists policy or role names. A confined token may not list them, so it falls back to the names in the operator's
+ * policy.
+ */
 async function listOrLookUp(
   client: VaultClient,
   hub: Hub,
@@ -66,7 +75,10 @@ async function listOrLookUp(
   return names.length === 0 ? 'hidden' : names
 }
 
-/** May include names that Vault does not have, and those of other hubs. @throws {VaultError} */
+/**
+ * Lists policy names. The result may include policies that do not exist in Vault or that belong to other hubs.
+ * @throws {VaultError}
+ */
 export function listHubPolicies(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<string[] | 'hidden'> {
   return listOrLookUp(client, hub, 'sys/policies/acl', () => listPolicies(client, signal), signal)
 }
@@ -77,7 +89,7 @@ export async function readPolicies(
   { hub, access, undeclared, concurrency, signal }: ReadActualOptions,
 ): Promise<ActualSettings[]> {
   const listed = typeof undeclared === 'object' ? 'unlisted' : await listHubPolicies(client, hub, signal)
-  // A token that may not list policies may still be allowed to read those of this hub.
+  // A token that may not list policies may still be allowed to read this hub's policies.
   const names = namesToRead(hub, access, [...access.policies.keys()], listed)
   const read = await mapBounded(names, concurrency, async (name): Promise<ActualSettings[]> => {
     const text = await hidden.look(addressOf('policy', name), () => readPolicy(client, name, signal))
@@ -88,7 +100,7 @@ export async function readPolicies(
   return read.flat()
 }
 
-/** The roles of the auth method at `auth/<mount>`. */
+/** Reads the hub's roles in the auth method at `auth/<mount>`. */
 export async function readRoles(
   client: VaultClient,
   mount: string,

@@ -1,12 +1,12 @@
 /**
- * Reads what Vault has now, in the form in which the plan compares it: one request for each entry, a limited number at
- * once.
+ * Reads Vault's current state in the form that the plan compares. Sends one request per entry, with limited
+ * concurrency.
  *
- * Invariant: values are turned into fingerprints as they arrive and are not kept. Of entries that the hub does not
- * declare only metadata is read, unless Plenum made them.
+ * Invariant: values are converted to fingerprints as they arrive and then discarded. For undeclared entries only the
+ * metadata is read, unless Plenum created them.
  *
- * It changes nothing, and reads only the declared mount and auth methods, policies and roles with this hub's prefix,
- * entries below the hub's three folders, and those that `vault` references name.
+ * This module is read-only. It reads only the declared mount and auth methods, policies and roles with this hub's
+ * prefix, entries under the hub's three folders, and the targets of `vault` references.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { folderOfPolicy, type Hub, type HubAccess, mountOfBranchPolicy, teamFolders } from '../../hub/index.ts'
@@ -21,8 +21,8 @@ import { readEntries } from './read-entries.ts'
 import type { ReadActualOptions } from './read-options.ts'
 
 /**
- * Rejects with the first VaultError, as an incomplete picture makes a wrong plan. Only refusals that `Hidden` remembers
- * do not count.
+ * Reads the actual state. Rejects with the first VaultError, because incomplete state would produce a wrong plan. The
+ * only exceptions are the permission errors that `Hidden` records.
  */
 export async function readActual(client: VaultClient, options: ReadActualOptions): Promise<Actual[]> {
   const { hub, access, signal } = options
@@ -40,7 +40,7 @@ export async function readActual(client: VaultClient, options: ReadActualOptions
   const mounts = [...new Set([...(mayHaveRoles ? [access.authMount] : []), ...foreign.mounts, ...ofPipelines])]
   const roles = await mapBounded(mounts, 1, (at) => readRoles(client, at, policies, hidden, options))
   const mayHaveEntries = mount === 'hidden' || (mount?.type === 'kv' && mount.version === '2')
-  // The policy of a team that plenum.yaml no longer has shows that its folders are still to be emptied.
+  // If a team was removed from plenum.yaml but still has a policy, its folders still need to be emptied.
   const former = policies.flatMap(({ address, managed }) => (managed ? (folderOfPolicy(hub, idOf(address)) ?? []) : []))
   const teams = [...new Set([...teamFolders(hub), ...former])]
   const keepers = new Keepers(client, policies, options)

@@ -1,12 +1,12 @@
 /**
- * Reads the entries below the hub's three folders, and those that `vault` references name anywhere in the mount.
+ * Reads the entries under the hub's three folders, and the targets of `vault` references anywhere in the mount.
  *
- * The folders are listed first: an entry that does not exist then costs no request of its own, so that a first apply of
- * 10,000 entries reads almost nothing.
+ * The folders are listed first, so an entry that does not exist needs no request. A first apply of 10,000 entries
+ * therefore reads almost nothing.
  *
- * For one project, its own entries are read, and of those that no project declares the metadata, which says whose they
- * are. What other projects declare costs nothing but its line in the list of the common folder, and not even that where
- * teams are apart.
+ * A single-project run reads that project's entries, plus the metadata of undeclared entries to find their owners.
+ * Other projects' entries are never read: they only appear in the listing of the common folder, and not even there with
+ * `teams: apart`.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { foldersOfProject } from '../../hub/index.ts'
@@ -19,7 +19,7 @@ import { locate, placesOf } from './locate.ts'
 import type { ReadActualOptions } from './read-options.ts'
 import { SourceBook } from './sourced-fields.ts'
 
-/** `teams` are the names of the team folders, those of former teams too. */
+/** Reads the actual state of the entries. `teams` lists the team folder names, including those of removed teams. */
 export async function readEntries(
   client: VaultClient,
   hidden: Hidden,
@@ -72,7 +72,7 @@ async function listPaths(
   for (const folder of folders) {
     const list = () => listAllSecrets(client, hub.vault.mount, folder, { concurrency, signal })
     const below = await hidden.look(`folder:${folder}`, list)
-    // A token that may not list may still be allowed to read what is declared.
+    // A token that may not list the folder may still be allowed to read the declared entries.
     const found =
       below === 'hidden'
         ? declared.filter((path) => path.startsWith(`${folder}/`))

@@ -1,6 +1,6 @@
 /**
- * Reads the auth methods, besides AppRole, in which the hub has roles: whether each is enabled, and configured. Plenum
- * does neither.
+ * Checks whether each auth method other than AppRole in which the hub has roles is enabled and configured. A plan never
+ * enables or configures these methods.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { platformMethods } from '../../hub/index.ts'
@@ -12,7 +12,7 @@ import type { ReadActualOptions } from './read-options.ts'
 
 export interface ForeignMethods {
   readonly found: readonly ActualSettings[]
-  /** Those that may have roles. */
+  /** The mounts of the auth methods that may contain the hub's roles. */
   readonly mounts: readonly string[]
 }
 
@@ -26,7 +26,7 @@ export async function readForeignMethods(
     const method = await hidden.look(address, () => authAt(client, mount, signal))
     if (method === 'hidden') return { found: [], mounts: [mount] }
     if (method === undefined) return { found: [], mounts: [] }
-    // One plugin serves both types, and its roles are the same.
+    // The `oidc` and `jwt` types use the same plugin and have the same roles.
     const type = method.type === 'oidc' ? 'jwt' : method.type
     const isRight = type === kind
     // A token that may not read the configuration may still read the roles.

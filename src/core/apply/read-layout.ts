@@ -1,4 +1,7 @@
-/** Finds out which value of `teams` was last applied to a Vault. The policies of Airflow's roles show it, and so do the catalogs. */
+/**
+ * Detects which value of `teams` was last applied to a Vault, from the policies of Airflow's roles or from the
+ * catalogs.
+ */
 import { parseRecord } from '../../base/json/record.ts'
 import { catalogPath, type Hub, layoutPolicies } from '../../hub/index.ts'
 import { readPolicy, readSecret, type VaultClient } from '../../vault/index.ts'
@@ -8,7 +11,10 @@ const LAYOUTS = ['together', 'moving', 'apart'] as const
 
 type Layout = (typeof LAYOUTS)[number]
 
-/** Undefined when nothing was applied yet, or the token may not see it. */
+/**
+ * Detects the layout from the policies. Returns undefined if nothing has been applied yet, or the token may not read
+ * them.
+ */
 export async function readLayout(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<Layout | undefined> {
   const read = await unlessDenied(() =>
     Promise.all(layoutPolicies(hub).map((name) => readPolicy(client, name, signal))),
@@ -19,7 +25,10 @@ export async function readLayout(client: VaultClient, hub: Hub, signal?: AbortSi
   return common === undefined ? undefined : 'together'
 }
 
-/** The same by a team's catalog. The team's pipeline can write that, so use it only for the team's own people. */
+/**
+ * Reads the layout from a team's catalog. The team's pipeline can write the catalog, so use the result only for that
+ * team's own users.
+ */
 export async function readPublishedLayout(
   client: VaultClient,
   hub: Hub,

@@ -7,25 +7,29 @@ import type { FingerprintKey } from '../../base/sensitive/index.ts'
 export interface ReadActualOptions {
   readonly hub: Hub
   readonly access: HubAccess
-  /** The same as for `desiredState`. */
+  /** The fingerprint key. Must be the key that was passed to `desiredState`. */
   readonly key: FingerprintKey
   readonly desired: readonly Desired[]
-  /** Requests under way at once. */
+  /** The maximum number of concurrent requests. */
   readonly concurrency: Bound
   /**
-   * What becomes of things that `desired` does not have. `ignored`: entries are not looked at. `{ project }`: only entries
-   * of this project are read, and no policy or role but those of `access`; what `hub` declares for other projects is not
-   * looked at. Default `read`.
+   * How to treat objects that are not in `desired`. Default `read`.
+   * - `ignored`: undeclared entries are not read.
+   * - `{ project }`: only this project's entries and the policies and roles in `access` are read. Entries that `hub`
+   *   declares for other projects are skipped.
    */
   readonly undeclared?: 'read' | 'ignored' | { readonly project: string } | undefined
   /**
-   * Whether numbers of secrets keep their exact text. For secrets from another Vault, whose desired values have it too.
-   * Default false.
+   * Whether to preserve the exact text of numbers in secrets. Set it for secrets from another Vault, whose desired
+   * values preserve it too. Default false.
    */
   readonly exactNumbers?: boolean | undefined
-  /** The declared entries that the operator has ordered to be taken from the team that has their id. Default: none. */
+  /**
+   * The declared entries that the operator has ordered to be transferred from the team that currently holds their id.
+   * Default: none.
+   */
   readonly handOver?: ReadonlySet<Address> | undefined
-  /** Counts the entries that were read. */
+  /** Called with the number of entries read so far. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined
   readonly signal?: AbortSignal | undefined
 }

@@ -1,12 +1,13 @@
-/** What came of a plan that was carried out: one result for each change, in the plan's order. */
+/** The report of an executed plan: one result per change, in plan order. */
 import type { Address, Change, ResourceKind } from '../plan/index.ts'
 import { VaultError } from '../../vault/index.ts'
 
 /**
- * - `applied`: it is in Vault, and marked as Plenum's. `loss` says what a moved entry lacks of its history.
- * - `drifted`: Vault was no longer as the plan saw it. Nothing was overwritten; plan again.
- * - `failed`: `error` says why. With `version` and `reason` a part of it was done.
- * - `skipped`: not begun. `reason` says why.
+ * The outcome of one change.
+ * - `applied`: the change is in Vault and marked as Plenum's. `loss` describes any history that a moved entry lost.
+ * - `drifted`: Vault changed after the plan was made. Nothing was overwritten, and a new plan is needed.
+ * - `failed`: `error` is the cause. If `version` and `reason` are set, the change was partly applied.
+ * - `skipped`: the change was not started. `reason` explains why.
  */
 export type Outcome =
   | {
@@ -29,9 +30,9 @@ export interface ChangeResult {
   readonly address: Address
   readonly action: Change['action']
   readonly status: Outcome['status']
-  /** The version of an entry that was written. */
+  /** The entry version that was written. */
   readonly version?: number | undefined
-  /** The older versions and settings that a moved entry lacks. */
+  /** Describes the older versions and settings that a moved entry lost. */
   readonly loss?: string | undefined
   /** Why lockout could not be turned off on a new auth method. */
   readonly lockoutStaysOn?: string | undefined
@@ -45,12 +46,12 @@ export interface ApplyReport {
 
 export const DRIFTED_MEANWHILE: Outcome = {
   status: 'drifted',
-  reason: 'somebody wrote it after the plan was made: plan again',
+  reason: 'changed in Vault after the plan was made: run the plan again',
 }
 
-/** Anything that was thrown, as an error that can be shown. A lost race is drift. */
+/** Converts a thrown value into an outcome with a printable error. A check-and-set conflict is reported as drift. */
 export function failed(error: unknown, done: { readonly version?: number; readonly reason?: string } = {}): Outcome {
   if (error instanceof VaultError && error.code === 'vault-cas-mismatch') return DRIFTED_MEANWHILE
-  const shown = error instanceof Error ? error : new Error('something that is no error was thrown', { cause: error })
+  const shown = error instanceof Error ? error : new Error('a non-Error value was thrown', { cause: error })
   return { status: 'failed', error: shown, ...done }
 }

@@ -3,18 +3,18 @@ import type { ChangeResult } from './index.ts'
 
 export type Action = ChangeResult['action']
 
-/** One change that was made. */
+/** A change that was applied. */
 export interface Done {
   readonly action: Action
-  /** `connection:project_trading_ibkr` */
+  /** The object's address, such as `connection:project_trading_ibkr`. */
   readonly address: string
-  /** The older versions and settings that a moved entry lacks. */
+  /** Describes the older versions and settings that a moved entry lost. */
   readonly loss?: string
 }
 
-/** One change that was not made. */
+/** A change that was not applied. */
 export interface NotDone extends Done {
-  /** `skipped`: not tried, because what it needs failed. */
+  /** `skipped` means that the change was not attempted because a dependency failed. */
   readonly status: 'drifted' | 'failed' | 'skipped'
   readonly text: string
   readonly hint: string | undefined
@@ -23,7 +23,7 @@ export interface NotDone extends Done {
 export interface ApplyResult {
   readonly done: readonly Done[]
   readonly notDone: readonly NotDone[]
-  /** How many changes were not tried, because of an interruption. */
+  /** The number of changes that were not attempted because of an interruption. */
   readonly left: number
   readonly milliseconds: number
 }

@@ -1,12 +1,12 @@
 /**
- * Lets a team's own token follow a `vault` reference to a shared entry. Such a token may read the team's copy and not
- * the original, which has versions from before it was shared.
+ * Lets a team's own token follow a `vault` reference to a shared entry. The token may read the team's copy but not the
+ * original, because the original contains versions from before it was shared.
  */
 import { type Hub, type ResolvedEntry, type ResolvedField, sharedSources } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { rightsOn } from './unreadable.ts'
 
-/** Points each reference at the copy, unless the token may read the original. @throws {VaultError} */
+/** Redirects each reference to the team's copy, unless the token may read the original. @throws {VaultError} */
 export async function withReadableSources(
   client: VaultClient,
   hub: Hub,

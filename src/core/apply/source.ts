@@ -1,9 +1,9 @@
 /**
- * Values that a field takes from another entry (`vault` references): finds the value there, and gives the form that it
- * has once it is stored in the field.
+ * Resolves `vault` references: finds the value in the source entry, and computes the form it has once stored in the
+ * target field.
  *
- * A value taken into a connection's `extra` may be a mapping. It is declared under one name and would be read back as
- * one field for each of its leaves, so both sides are folded to the declared name before they are compared.
+ * A value copied into a connection's `extra` may be a mapping. It is declared under one name but would be read back as
+ * one field per leaf, so both sides are folded to the declared name before they are compared.
  */
 import { assembleData, flattenData } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'
@@ -12,9 +12,8 @@ import type { SecretData } from '../../vault/index.ts'
 import { locate, type EntryFolder } from './locate.ts'
 
 /**
- * Finds a field by the name that plenum.yaml gives the fields of such an entry (`password`, `extra.api_key`), else a
- * member of that name. Undefined when there is none; an empty text counts as none, because the stored form leaves it
- * out.
+ * Finds a field by its plenum.yaml name (`password`, `extra.api_key`), or else a top-level key with that name. Returns
+ * undefined if the field is missing. An empty string counts as missing, because the stored form omits it.
  */
 export function sourceField(
   places: readonly EntryFolder[],
@@ -27,12 +26,15 @@ export function sourceField(
   return found?.reveal() === '' ? undefined : found
 }
 
-/** The value as `flattenData` would give it back after it was stored in that field. Undefined when it is left out. */
+/**
+ * Returns the value that `flattenData` would produce after `value` is stored in the field, or undefined if it would be
+ * omitted.
+ */
 export function storedField(kind: EntryKind, name: string, value: Sensitive<Json>): Sensitive<Json> | undefined {
   return foldFields(flattenData(kind, assembleData(kind, new Map([[name, value]]))), [name]).get(name)
 }
 
-/** Folds everything below each of the names into one field of that name. */
+/** Folds the fields nested under each of `names` into a single field with that name. */
 export function foldFields(
   fields: ReadonlyMap<string, Sensitive<Json>>,
   names: readonly string[],

@@ -1,4 +1,4 @@
-/** Collects which declared fields take their value from another entry, and the fingerprints of what was found there. */
+/** Tracks the declared fields that copy their value from another entry, and the fingerprints of the source values. */
 import type { ActualSource, Address, DesiredEntry, EntryKind } from '../plan/index.ts'
 import { type Fingerprint, type FingerprintKey, fingerprint } from '../../base/sensitive/index.ts'
 import type { SecretData } from '../../vault/index.ts'
@@ -10,7 +10,7 @@ interface Use {
   readonly kind: EntryKind
   readonly address: Address
   readonly name: string
-  /** The field of the source. */
+  /** The name of the field in the source entry. */
   readonly field: string
 }
 

@@ -1,10 +1,9 @@
 /**
- * Remembers what the token may not read. Many companies give out tokens that cannot read the tables of mounts, auth
- * methods and policies. Then the plan covers what the token may read, and names the rest, which is neither compared nor
- * written.
+ * Records what the token may not read. Many companies issue tokens that cannot list mounts, auth methods or policies.
+ * The plan then covers what the token can read, and lists the rest without comparing or writing it.
  *
- * This is not for declared entries: without the right to read them there is nothing to plan, and Vault's refusal is the
- * answer.
+ * This does not apply to declared entries: without permission to read them there is nothing to plan, so Vault's error
+ * is reported.
  */
 import type { Hub } from '../../hub/index.ts'
 import type { ActualHidden } from '../plan/index.ts'
@@ -13,7 +12,7 @@ import { capabilitiesSelf, type VaultClient, VaultError, type VaultRequester } f
 export class Hidden {
   readonly #addresses = new Set<ActualHidden['address']>()
 
-  /** Returns what `look` gives, or 'hidden' when the token may not read it. Then it also remembers `address`. */
+  /** Returns the result of `look`. If permission is denied, records `address` and returns 'hidden'. */
   async look<T>(address: ActualHidden['address'], look: () => Promise<T>): Promise<T | 'hidden'> {
     const seen = await unlessDenied(look)
     if (seen === 'hidden') this.#addresses.add(address)
@@ -25,7 +24,7 @@ export class Hidden {
   }
 }
 
-/** Like `Hidden.look`, but remembers nothing. For what may still be read in another way. */
+/** Like `Hidden.look`, but does not record the denial. Use it when the data may still be readable another way. */
 export async function unlessDenied<T>(look: () => Promise<T>): Promise<T | 'hidden'> {
   try {
     return await look()
@@ -35,7 +34,11 @@ export async function unlessDenied<T>(look: () => Promise<T>): Promise<T | 'hidd
   }
 }
 
-/** Those of the paths below the mount whose data the token may not read. None if it may not ask. @throws {VaultError} */
+/**
+ * Returns the paths under the mount whose data the token may not read. Returns an empty set if the token may not query
+ * its capabilities.
+ * @throws {VaultError}
+ */
 export async function unreadablePaths(
   client: VaultClient,
   { vault }: Hub,
@@ -48,8 +51,9 @@ export async function unreadablePaths(
 }
 
 /**
- * Asks what the token may do at these API paths. The result says whether it has one of the given capabilities at one of
- * them, or undefined if the token may not ask. @throws {VaultError}
+ * Queries the token's capabilities on these API paths. The returned function checks whether the token has any of the
+ * `wanted` capabilities on a path, and returns undefined if the token may not query its capabilities.
+ * @throws {VaultError}
  */
 export async function rightsOn(
   client: VaultRequester,

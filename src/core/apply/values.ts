@@ -1,6 +1,6 @@
 /**
- * Puts the data of one entry together, right before it is written: exact values, values to keep, values to generate or
- * that the user was asked for, and values from another entry. The result is not kept after the write.
+ * Builds an entry's data just before it is written, from literal values, existing values to keep, generated or prompted
+ * values, and values from other entries. The result is discarded after the write.
  */
 import { assembleData, type DeclaredEntry, type ResolvedEntry, type ResolvedField } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'
@@ -19,13 +19,13 @@ export interface ValueSources {
 }
 
 interface Given {
-  /** The fields in Vault at the version that the write follows. */
+  /** The entry's current fields in Vault, from the version that the write replaces. */
   readonly present: ReadonlyMap<string, Sensitive<Json>>
   /** Answers to `prompt`, by field. */
   readonly answers: ReadonlyMap<string, Sensitive<string>>
 }
 
-/** Throws ApplyError, or the VaultError of reading a source. */
+/** Builds the data to write for an entry. Throws ApplyError, or a VaultError if a source entry cannot be read. */
 export async function entryData(
   { entry, fields }: ResolvedEntry,
   given: Given,
@@ -53,7 +53,10 @@ async function fieldValue(
       : generateValue(field.make, sources.random)
   const answer = answers.get(name)
   if (answer !== undefined) return answer
-  throw new ApplyError('apply-no-prompt', `${name} has to be entered by hand, but Plenum cannot ask for it here`)
+  throw new ApplyError(
+    'apply-no-prompt',
+    `${name} must be entered at a prompt, but Plenum cannot prompt in this session`,
+  )
 }
 
 async function readSource(
@@ -65,7 +68,7 @@ async function readSource(
   const read = await readSecret(client, mount, path)
   const value = read.kind === 'found' ? sourceField(places, path, read.data, field) : undefined
   if (value === undefined) {
-    const text = `${name} is copied from field ${field} of ${path}, but Vault has no such field: write it there first`
+    const text = `${name} is copied from field ${field} of ${path}, which does not exist in Vault: create that field first`
     throw new ApplyError('apply-no-source', text)
   }
   if (!isUsable(kind, name, value.reveal())) {
@@ -76,8 +79,8 @@ async function readSource(
 }
 
 /**
- * Whether the field may have this value. Airflow wants text in the fields of a connection, and a number as its port. A
- * variable and the keys of an `extra` take any JSON.
+ * Checks whether `value` is valid for the field. Airflow requires strings in connection fields, and a number for the
+ * port. Variables and `extra` keys accept any JSON.
  */
 function isUsable(kind: EntryKind, name: string, value: Json): boolean {
   if (kind !== 'connection' || name.startsWith('extra.')) return true

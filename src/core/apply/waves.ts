@@ -1,14 +1,14 @@
 /**
- * Sorts entries into waves, so that an entry that takes a value from another one is written after it. Inside a wave the
- * order does not matter.
+ * Sorts entries into waves, so that an entry that copies a value from another entry is written after its source. Order
+ * within a wave does not matter.
  *
- * The plan refuses circles. If one came here all the same, it would be cut where it closes, and reading the missing
+ * The plan rejects cycles. If a cycle did reach this code, it would be broken at its last edge, and reading the missing
  * source would fail.
  */
 import type { ResolvedEntry } from '../../hub/index.ts'
 import type { Address, Change } from '../plan/index.ts'
 
-/** The entries of this plan that each one takes values from. */
+/** Maps each entry to the entries in the same plan that it copies values from. */
 export type Sources = ReadonlyMap<Address, readonly Address[]>
 
 export function sourcesOf(changes: readonly Change[], resolved: ReadonlyMap<Address, ResolvedEntry>): Sources {

@@ -1,8 +1,8 @@
 /**
- * Writes one entry of a plan: its data, then its marks. After a crash in between, the next plan recognises the entry by
- * its value, and marks it.
+ * Writes one entry of a plan: first its data, then its marks. After a crash in between, the next plan recognises the
+ * entry by its value and marks it.
  *
- * Invariant: nothing is written over a version that the plan did not see.
+ * Invariant: a version that the plan did not see is never overwritten.
  */
 import {
   carryLoginMark,
@@ -33,7 +33,7 @@ export interface EntryWriter extends ValueSources {
   readonly hub: Hub
 }
 
-/** Creates or updates. Never rejects. */
+/** Creates or updates an entry. Never rejects: errors are returned in the outcome. */
 export async function writeEntry(
   change: Change,
   resolved: ResolvedEntry,
@@ -48,22 +48,25 @@ export async function writeEntry(
     const seen = { path: resolved.entry.path, version: change.cas, marks: before.metadata }
     const written = await writeVersion(writer.kv, seen, { kind: 'put', data, fields: changedFields(before.data, data) })
     const { version } = written
-    const reason = `version ${version} was written, but not its mark: the next apply adds it`
+    const reason = `version ${version} was written without Plenum's metadata, which the next apply will add`
     const changed = differingFields(before.present, flattenData(resolved.entry.kind, data))
     return await mark(written, resolved, writer, changed).catch((error: unknown) => failed(error, { version, reason }))
   } catch (error) {
-    return failed(error, isLostAnswer(error) ? { reason: 'whether it was written is not known: plan again' } : {})
+    return failed(
+      error,
+      isLostAnswer(error) ? { reason: 'the write may or may not have succeeded: run the plan again' } : {},
+    )
   }
 }
 
-/** Writes only the mark, because the value is as declared. Never rejects. */
+/** Writes only the marks, for an entry whose value already matches its declaration. Never rejects. */
 export function markEntry({ cas }: Change, resolved: ResolvedEntry, writer: EntryWriter): Promise<Outcome> {
   return requireUnchanged(writer.kv, { path: resolved.entry.path, version: cas })
     .then((seen) => mark(seen, resolved, writer))
     .catch(failed)
 }
 
-/** `changed` is given if `seen` was just written. */
+/** Writes the entry's marks. If `seen` was just written, `changed` lists the fields that changed. */
 async function mark(
   seen: KvVersion,
   resolved: ResolvedEntry,
@@ -90,8 +93,8 @@ interface Before {
 }
 
 /**
- * Reads what is to be kept of the version that the plan saw. Where there was none it reads nothing: the write itself
- * fails if there is one by now.
+ * Reads the data and metadata to carry over from the version that the plan saw. If the plan saw no version, nothing is
+ * read: the write's check-and-set fails if one exists by now.
  */
 async function readBefore(
   { cas, action }: Change,
@@ -101,7 +104,7 @@ async function readBefore(
   if (cas === 0) return { present: new Map(), metadata: {} }
   const read = await readSecret(client, mount, entry.path)
   if (read.kind === 'absent' || read.version !== cas) return 'drifted'
-  // A copy whose original is gone becomes the original. It keeps its generated values, and none of its marks.
+  // A copy whose original no longer exists becomes the original. It keeps its generated values but loses its marks.
   const wasCopy = isCopy(read.customMetadata)
   if ((read.kind === 'deleted' || wasCopy) !== (action === 'create')) return 'drifted'
   const data = read.kind === 'found' ? read.data : undefined

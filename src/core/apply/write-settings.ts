@@ -1,7 +1,7 @@
 /**
- * Writes the mount, the auth method, policies and roles. They have no version to check against, but writing one twice
- * does no harm. So what is there is read before something is created, and again when an answer was lost or another hub
- * was first.
+ * Writes the mount, the auth method, policies and roles. They have no version for check-and-set, but writing them is
+ * idempotent. The current state is therefore read before creating one, and again if a response was lost or another hub
+ * created it first.
  */
 import { hasDenial, type Hub, type HubAccess, placeOfRole } from '../../hub/index.ts'
 import { type Change, idOf, type Settings, type SettingsKind, sameSettings } from '../plan/index.ts'
@@ -31,10 +31,10 @@ export interface SettingsWriter {
   readonly access: HubAccess
 }
 
-/** One of these four: what is declared, how to read what is there, and how to write it. */
+/** A mount, auth method, policy or role: its declared settings, and how to read and write it. */
 interface Target {
   readonly declared: Settings
-  /** Undefined when there is none. */
+  /** Returns the current settings, or undefined if the object does not exist. */
   read(): Promise<Settings | undefined>
   write(): Promise<void>
 }
@@ -51,7 +51,7 @@ export function enableKvMount(client: VaultClient, path: string, signal?: AbortS
   )
 }
 
-/** Creates or updates. Never rejects. */
+/** Creates or updates a mount, auth method, policy or role. Never rejects: errors are returned in the outcome. */
 export async function writeSettings(kind: SettingsKind, change: Change, writer: SettingsWriter): Promise<Outcome> {
   try {
     const target = TARGETS[kind](writer, change)
@@ -59,7 +59,7 @@ export async function writeSettings(kind: SettingsKind, change: Change, writer: 
       const there = await target.read()
       if (there !== undefined) return sameSettings(target.declared, there) ? { status: 'applied' } : DRIFTED_MEANWHILE
     } else if (kind === 'policy' && hasDenial(await readPolicy(writer.client, idOf(change.address)))) {
-      // It was revoked after the plan was made.
+      // The policy was revoked after the plan was made.
       return DRIFTED_MEANWHILE
     }
     const outcome = await write(target)
@@ -80,8 +80,8 @@ async function write(target: Target): Promise<Outcome> {
 }
 
 /**
- * Writes. If another hub has made the same thing first, that is a success: hubs that move into an empty Vault at the
- * same time all find no mount and no auth method, and one of them makes each.
+ * Writes the object, and also succeeds if another hub has just created an identical one. When several hubs are applied
+ * to an empty Vault at once, all of them try to create the mount and the auth method, and only one wins.
  */
 async function writeOrFind(target: Target): Promise<Outcome> {
   try {
@@ -95,7 +95,10 @@ async function writeOrFind(target: Target): Promise<Outcome> {
   }
 }
 
-/** In seconds. A secret ID expires at the mount's limit, whatever its role says, and that is 32 days by default. */
+/**
+ * Returns the max lease TTL that the AppRole mount needs, in seconds. The mount's limit, 32 days by default, caps the
+ * lifetime of a secret ID regardless of its role's settings.
+ */
 export function maxLeaseTtlOf({ roles }: HubAccess): number {
   return Math.max(...roles.map(({ settings }) => Number(settings['secret_id_ttl'] ?? 0)))
 }
@@ -111,8 +114,8 @@ function mountTarget({ client, hub }: SettingsWriter): Target {
     },
     write: async () => {
       await enableKvMount(client, path)
-      // A new mount takes a moment to set itself up, and the client waits for that. Only a folder of the hub is listed,
-      // as an operator may have no right to list more.
+      // A new mount takes a moment to become ready, and the client waits for it during this request. List only one of
+      // the hub's folders, because the operator may not have permission to list more.
       await listSecrets(client, path, hub.vault.connections)
     },
   }
@@ -135,12 +138,12 @@ function authTarget({ client, access }: SettingsWriter): Target {
 }
 
 /**
- * For a method that was just enabled. A secret ID cannot be guessed, and a lockout would let a retired one lock out its
- * successor. The method works either way, so a failure here is only reported.
+ * Disables lockout on a newly enabled auth method. A secret ID cannot be guessed, and with lockout, logins with a
+ * retired secret ID could lock out its replacement. The method works either way, so a failure is only reported.
  */
 async function turnLockoutOff({ client, access }: SettingsWriter): Promise<Outcome> {
   try {
-    // Somebody else may have enabled it a moment earlier.
+    // Check the description, because another user may have enabled the method a moment earlier.
     const isOurs = (await readAuthMounts(client)).get(`${access.authMount}/`)?.description === AUTH_DESCRIPTION
     if (isOurs && !(await isPlenumServer(client))) await disableLockout(client, access.authMount)
     return { status: 'applied' }
@@ -150,7 +153,7 @@ async function turnLockoutOff({ client, access }: SettingsWriter): Promise<Outco
   }
 }
 
-/** Plenum's own server takes its lockout settings from its configuration. */
+/** Checks whether this is Plenum's own server, which reads its lockout settings from its configuration. */
 async function isPlenumServer(client: VaultClient): Promise<boolean> {
   try {
     await serverStatus(client)
@@ -194,5 +197,8 @@ const TARGETS: Readonly<Record<SettingsKind, (writer: SettingsWriter, change: Ch
 }
 
 export function notDeclared(address: string): ApplyError {
-  return new ApplyError('apply-other-hub', `${address} is in the plan and not in the hub: plan and apply the same hub`)
+  return new ApplyError(
+    'apply-other-hub',
+    `${address} is in the plan but not declared in the hub: apply a plan only to the hub that it was made for`,
+  )
 }

@@ -1,22 +1,22 @@
-/** Finds the files of a log: `audit.log` and what log rotation made of it, such as `audit.log.2.gz`. */
+/** Finds the files of an audit log: `audit.log` and its rotated files, such as `audit.log.2.gz`. */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 
-/** What one node wrote. */
+/** The audit log of one node. */
 export interface AuditLog {
   /** The absolute path of the file that the server writes. */
   readonly name: string
-  /** The oldest comes first. */
+  /** The log's files, oldest first. */
   readonly files: readonly string[]
-  /** A number is missing among the rotated files. */
+  /** True if there is a gap in the numbering of the rotated files. */
   readonly hasHole: boolean
 }
 
 const ROTATED = /(?:\.(\d{1,4})|[-.]\d{4}[-\d_T]{4,})?(?:\.(?:gz|bz2|xz|zst))?$/
 
 /**
- * A file stands for its whole log. A folder stands for each log in it that has "audit" in its name,
- * except hidden files, such as the embedded server's reserve and rsync's partial copies.
+ * Finds the logs at a path. A file selects its whole log, including rotated files. A folder selects every log with
+ * "audit" in its name, except hidden files such as the embedded server's reserve file and rsync's partial copies.
  */
 export function findLogs(given: string): AuditLog[] {
   const path = resolve(given)

@@ -1,4 +1,7 @@
-/** Finds a hub's audit logs: those that the user names, else the embedded server's, else those in the cluster's folder. */
+/**
+ * Finds a hub's audit logs: the logs that the user specifies, or else the embedded server's log, or else the logs in
+ * the cluster's folder.
+ */
 import { readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import {
@@ -16,15 +19,18 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { isHeartbeat, probeNodes } from './writers.ts'
 
 interface HubLogs {
-  /** Empty if this machine has none. */
+  /** The logs that were found. Empty if there are none on this machine. */
   readonly logs: readonly AuditLog[]
-  /** How many nodes the cluster's folder has. Undefined without that folder. */
+  /** The number of nodes in the cluster's folder, or undefined if there is no such folder. */
   readonly nodes: number | undefined
-  /** How many nodes are known to have written no log. */
+  /** The number of nodes that are known not to have written a log. */
   readonly idle: number
 }
 
-/** `given` are the values of `--audit-log`. @throws {CommandError} if one of them leads to no log. */
+/**
+ * Finds the hub's audit logs. `given` contains the values of `--audit-log`.
+ * @throws {CommandError} if one of those paths has no log.
+ */
 export function findAuditLogs(hub: OpenHub, given: readonly string[] = []): HubLogs {
   const isEmbedded = hub.target.kind === 'embedded'
   const cluster = isEmbedded ? undefined : readClusterFolder({ hub: hub.hub.file, environment: hub.environment })
@@ -34,7 +40,8 @@ export function findAuditLogs(hub: OpenHub, given: readonly string[] = []): HubL
   const empty = given.filter((path) => namesIn(path)?.every((name) => name === 'server.log'))
   const named = empty.length === given.length ? given : given.filter((path) => !empty.includes(path))
   const logs = given.length > 0 ? named.flatMap(requireLogs) : own.flatMap(findLogs)
-  // `cluster config` creates empty folders, so a missing log says something only about a node that runs here.
+  // `cluster config` creates empty folders for all nodes, so a missing log means an idle node only if that node runs on
+  // this machine.
   const idleHere = folders.filter((one) => namesIn(join(one, 'data'))?.length && findLogs(logOf(one)).length === 0)
   return {
     logs: [...new Map(logs.map((log) => [log.name, log])).values()],
@@ -43,7 +50,7 @@ export function findAuditLogs(hub: OpenHub, given: readonly string[] = []): HubL
   }
 }
 
-/** Undefined if this is no folder, or one that only the node's user may read. */
+/** Lists a folder. Returns undefined if `path` is not a folder, or only the node's user may read it. */
 function namesIn(path: string): string[] | undefined {
   try {
     return statSync(path).isDirectory() ? readdirSync(path) : undefined
@@ -53,7 +60,7 @@ function namesIn(path: string): string[] | undefined {
   }
 }
 
-/** Like `findAuditLogs`, and asks the server how these logs have to be judged. */
+/** Like `findAuditLogs`, but also queries the server to learn which nodes write logs and how many logs are missing. */
 export async function openAuditLogs(
   hub: OpenHub,
   given: readonly string[] | undefined,
@@ -70,24 +77,25 @@ export async function openAuditLogs(
   return { logs, writers: { isActiveOnly, activeSince, nodes, missing } }
 }
 
-/** A log that ends longer ago is an old copy, or no longer written. */
+/** A log whose last record is older than this is an old copy or is no longer being written. */
 export const STALE_LOG_MS = 3_600_000
 
 interface LogsRead {
-  /** Unix ms. The logs reach back so far. Undefined if none has a record, or the reading failed. */
+  /** The start of the period that the logs cover, in Unix ms. Undefined if there are no records or reading failed. */
   readonly since: number | undefined
   /** The time of the newest record, or 0. */
   readonly until: number
-  /** How many nodes the logs account for. */
+  /** The number of nodes that the logs cover. */
   readonly count: number
-  /** Why requests may be missing. */
+  /** The reasons that requests may be missing from the logs. */
   readonly gaps: readonly string[]
 }
 
 /**
- * For commands that have other work to report: a file that cannot be read is a gap, and no failure.
- * Without `options.since`, a possible failover to a node without a log is no gap either: the logs reach back to it.
- * @throws {CommandError} as `findAuditLogs` does
+ * Reads the hub's audit logs for commands that also have other results to report: an unreadable file is returned as a
+ * gap instead of thrown. Without `options.since`, a possible failover to a node with no log is not a gap either: the
+ * covered period just starts after it.
+ * @throws {CommandError} in the same cases as `findAuditLogs`
  */
 export async function readHubLogs(
   hub: OpenHub,
@@ -103,7 +111,7 @@ export async function readHubLogs(
     const { logs, writers } = await openAuditLogs(hub, given, options.signal)
     const { isActiveOnly, missing, nodes } = writers
     if (!isActiveOnly && logs.length > 0 && missing > 0)
-      gaps.push(`only ${logs.length} of ${nodes} nodes have a log here`)
+      gaps.push(`audit logs were found for only ${logs.length} of ${nodes} nodes`)
     for (const found of logs) {
       const [log = found] = findLogs(found.name)
       const see = (record: AuditRecord): void => {
@@ -113,11 +121,11 @@ export async function readHubLogs(
       }
       const { first, damaged } = await readAuditLogs([log], see, { signal: options.signal })
       if (first !== undefined) firsts.push(first)
-      else if (!isActiveOnly) gaps.push(`${log.name} has no request`)
+      else if (!isActiveOnly) gaps.push(`${log.name} contains no requests`)
       gaps.push(...lossesOf([log], damaged))
     }
     if (firsts.length === 0) {
-      if (isActiveOnly) gaps.push('no audit log has a request')
+      if (isActiveOnly) gaps.push('the audit logs contain no requests')
       return { since: undefined, until, count: 0, gaps }
     }
     if (!isActiveOnly) return { since: Math.max(...firsts), until, count: firsts.length, gaps }
@@ -135,8 +143,8 @@ export async function readHubLogs(
 function requireLogs(path: string): AuditLog[] {
   const logs = findLogs(path)
   if (logs.length > 0) return logs
-  throw new CommandError('access-no-log', `there is no audit log at ${path}`, {
-    hint: 'give --audit-log a file, or a folder whose logs have "audit" in their names',
+  throw new CommandError('access-no-log', `no audit log found at ${path}`, {
+    hint: 'set --audit-log to a log file, or to a folder of logs with "audit" in their names',
     status: 2,
   })
 }

@@ -1,6 +1,7 @@
 /**
- * Reads logs in one pass, a line at a time. A file is known by its first line, which stays the same when log rotation
- * renames or compresses it. So a later pass can go on where this one ended, and a file that lies there twice counts once.
+ * Reads audit logs in one pass, line by line. A file is identified by its first line, which does not change when log
+ * rotation renames or compresses the file. A later pass can therefore resume where this one ended, and a duplicate file
+ * is counted only once.
  */
 import { createHash } from 'node:crypto'
 import { type FileHandle, open } from 'node:fs/promises'
@@ -8,26 +9,28 @@ import { createGunzip } from 'node:zlib'
 import type { AuditLog } from './files.ts'
 import { type AuditRecord, parseLine } from './record.ts'
 
-/** Plain JSON. For each file: how many bytes of text were read, and how large it was on disk. */
+/** How far each file has been read, as plain JSON: the offset in its uncompressed text, and its size on disk. */
 export type AuditPosition = Readonly<Record<string, { readonly offset: number; readonly size: number }>>
 
 interface ReadOptions {
-  /** Unix milliseconds. Earlier records are not visited. */
+  /** Records before this time (Unix milliseconds) are skipped. */
   readonly since?: number | undefined
-  /** Where an earlier pass ended. */
+  /** The position at which an earlier pass ended. Reading resumes there. */
   readonly from?: AuditPosition | undefined
-  /** Gets the number of bytes that were just read from disk. */
+  /** Called with the number of bytes just read from disk. */
   readonly progress?: (bytes: number) => void
   readonly signal?: AbortSignal | undefined
 }
 
 export interface AuditReading {
-  /** How many records were visited. */
+  /** The number of records passed to `visit`. */
   readonly records: number
-  /** The times of the oldest and the newest record that this pass met, before `since` too. */
+  /** The times of the oldest and newest records in this pass, including records before `since`. */
   readonly first: number | undefined
   readonly last: number | undefined
-  /** Files with lines that could not be read. Half a last line is no damage in the file that is being written. */
+  /**
+   * The files with unreadable lines. An incomplete last line does not count in the file that is still being written.
+   */
   readonly damaged: readonly { readonly file: string; readonly lines: number }[]
   readonly position: AuditPosition
 }
@@ -36,7 +39,9 @@ const MAX_LINE_LENGTH = 16 * 1024 * 1024
 const CHUNK = 256 * 1024
 const NEWLINE = 10
 
-/** Records come log by log, so those of several nodes are not in the order of time. */
+/**
+ * Calls `visit` for each record. Logs are read one after another, so records from several nodes are not in time order.
+ */
 export async function readAuditLogs(
   logs: readonly AuditLog[],
   visit: (record: AuditRecord) => void,
@@ -72,18 +77,19 @@ export async function readAuditLogs(
         lines.push(chunk)
         position[key] = { offset: known.offset + lines.done, size }
       }
-      // A file that was only compressed has a new size and no new text.
+      // Record the size even if no text was read: a file that has only been compressed has a new size but no new text.
       position[key] = { offset: known.offset + lines.done, size }
       if (lines.waiting > 0 && file !== log.name) damage()
     } catch (error) {
       if (!(error instanceof Error && 'code' in error && String(error.code).startsWith('Z_'))) throw error
-      // gzip removes the plain file when it has finished.
+      // A .gz file is not damaged if its plain file still exists, because gzip removes the plain file only when it has
+      // finished.
       if (!log.files.some((plain) => plain !== log.name && `${plain}.gz` === file)) damage()
     }
   }
 
   for (const log of logs) {
-    // All are opened first, so that a rotation during a long pass cannot move a file out of sight.
+    // Open all files first, so that a rotation during a long pass cannot cause a file to be missed.
     const handles = new Map<string, FileHandle>()
     try {
       for (const file of log.files) handles.set(file, await open(file))
@@ -105,7 +111,7 @@ async function identify({ name }: AuditLog, handle: FileHandle): Promise<string>
   return hash.digest('base64url')
 }
 
-/** The text from `offset` on. A chunk is valid until the next is asked for. */
+/** Yields the file's uncompressed text from `offset`. Each chunk is valid only until the next one is requested. */
 async function* chunksOf(
   handle: FileHandle,
   offset: number,
@@ -144,11 +150,11 @@ async function* bytesOf(
   }
 }
 
-/** Cuts chunks into lines, and keeps no more than the longest line. */
+/** Splits chunks into lines, buffering at most one line. */
 class Lines {
-  /** Bytes in whole lines. */
+  /** The number of bytes in the complete lines seen so far. */
   done = 0
-  /** Bytes of a line that has not ended. */
+  /** The number of bytes in the current, incomplete line. */
   waiting = 0
   #parts: Buffer[] = []
   readonly #take: (line: string) => void
@@ -176,10 +182,10 @@ class Lines {
   }
 }
 
-/** Names each part of these logs that is lost, and may have held a request. */
+/** Describes each missing or unreadable part of these logs, since it may have contained requests. */
 export function lossesOf(logs: readonly AuditLog[], damaged: AuditReading['damaged']): string[] {
   return [
-    ...logs.filter(({ hasHole }) => hasHole).map(({ name }) => `${name} lacks a rotated file`),
-    ...damaged.map(({ file, lines }) => `${file} has lines that cannot be read: ${lines}`),
+    ...logs.filter(({ hasHole }) => hasHole).map(({ name }) => `a rotated file of ${name} is missing`),
+    ...damaged.map(({ file, lines }) => `${file} has unreadable lines: ${lines}`),
   ]
 }

@@ -1,53 +1,60 @@
 /**
- * One line of an audit log -> one record. A server writes two lines for a request. The second repeats the first and
- * adds the outcome, so only that one is parsed. A record holds no body and no token, because a raw log has them in clear.
+ * Parses an audit log line into a record. A server writes two lines per request. The second repeats the first and adds
+ * the outcome, so only the second is parsed. A record contains no body or token, because a raw log has them in
+ * plaintext.
  */
 import { parseRecord } from '../../base/json/record.ts'
 export interface AuditCaller {
-  /** `token` stands for one that no login made, and for a caller that the server did not know. */
+  /** `token` means a token that did not come from a login, or a caller that the server did not recognize. */
   readonly kind: 'role' | 'person' | 'token'
-  /** The name of the role or person, else the token's display name. Empty for an unknown caller. */
+  /** The name of the role or user, or else the token's display name. Empty for an unknown caller. */
   readonly name: string
   /** The token's own policies and those of its groups. */
   readonly policies: readonly string[]
-  /** As the log has it, which is usually hashed (`sys/audit-hash`). Empty for a batch token. */
+  /** The token's accessor as logged, which is usually hashed (`sys/audit-hash`). Empty for a batch token. */
   readonly accessor: string
   readonly metadata: Readonly<Record<string, unknown>>
   readonly address: string
 }
 
 export interface AuditRecord {
-  /** Unix milliseconds, by the server's clock. */
+  /** The request time in Unix milliseconds, by the server's clock. */
   readonly time: number
-  /** For a login, this is who signed in. */
+  /** The caller. For a login request, the identity that logged in. */
   readonly who: AuditCaller
-  /** read, list, create, update, patch, delete, … */
+  /** The Vault operation: read, list, create, update, patch, delete, … */
   readonly operation: string
-  /** As a policy names it: `secret/data/…`. */
+  /** The request path as written in policies, such as `secret/data/…`. */
   readonly path: string
   /** Empty for the root namespace. */
   readonly namespace: string
-  /** `empty` is a read or list that was allowed and found nothing. */
+  /** `empty` means a read or list that was allowed but found nothing. */
   readonly outcome: 'ok' | 'empty' | 'denied' | 'failed'
-  /** Older servers do not log it. */
+  /** The accessor of the request's mount. Older servers do not log it. */
   readonly mountAccessor?: string
   readonly isLogin: boolean
-  /** With the caller's address, it names the connection. */
+  /** The client's port. Together with the caller's address, it identifies the network connection. */
   readonly clientPort?: number
-  /** A login that failed with the error that a standby of OpenBao also logs when it forwards one. */
+  /** Set for a failed login whose error is the same one that an OpenBao standby logs when it forwards a login. */
   readonly mayBeForwarded?: true
-  /** The request says that the monitor made it. Any client can say so: never let this hide who read a secret. */
+  /**
+   * Set if the request claims to come from the monitor. Any client can claim this, so never use it to hide who read a
+   * secret.
+   */
   readonly isProbe?: true
-  /** The request writes the password of a user of an auth method. */
+  /** Set if the request writes the password of a user in an auth method. */
   readonly setsPassword?: true
-  /** The version of a KV 2 entry, where the answer names it. */
+  /** The version of a KV v2 entry, if the response includes it. */
   readonly version: number | undefined
 }
 
-/** The parameter with which the monitor marks what it asks in a reader's name. */
+/** The request parameter with which the monitor tags the requests that it makes with a client's credentials. */
 export const PROBE = 'plenum_monitor'
 
-/** One log has the requests of all namespaces, whose paths and names may be the same. Default: the root namespace. */
+/**
+ * Checks whether the record belongs to `namespace` (default: the root namespace). One log contains the requests of all
+ * namespaces, which may use the same paths and names.
+ */
 export function isOfNamespace(record: AuditRecord, namespace = ''): boolean {
   return record.namespace === namespace || bare(record.namespace) === bare(namespace)
 }
@@ -62,7 +69,7 @@ const NONE: Fields = {}
 const fields = (value: unknown): Fields => (typeof value === 'object' && value !== null ? (value as Fields) : NONE)
 const text = (value: unknown): string => (typeof value === 'string' ? value : '')
 
-/** What stands before the first brace, such as a device's prefix, is passed over. */
+/** Parses one log line. Text before the first brace, such as an audit device's prefix, is ignored. */
 export function parseLine(line: string): AuditRecord | 'request' | 'damaged' {
   if (line.endsWith('}') && line.includes('"type":"request"') && !line.includes('response"')) return 'request'
   const entry = parseRecord(line.slice(Math.max(0, line.indexOf('{')))) ?? NONE
@@ -104,7 +111,7 @@ function callerOf(auth: Fields, address: string): AuditCaller {
   const { policies, accessor, display_name: shown } = auth
   const metadata = fields(auth['metadata'])
   const person = text(metadata['username'])
-  // Many people sign in through one OIDC role, and only the display name tells them apart.
+  // Many users log in through the same OIDC role, so only the display name identifies them.
   const role = text(metadata['role_name']) || (text(metadata['role']) && text(shown))
   return {
     kind: person !== '' ? 'person' : role !== '' ? 'role' : 'token',

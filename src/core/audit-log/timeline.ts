@@ -1,28 +1,31 @@
 /**
- * Judges the logs of a server on which only the active node writes one. Together they must cover a period; no single
- * log has to. Pure.
+ * Finds gaps in the audit logs of a cluster in which only the active node writes a log. The logs must cover a period
+ * together, but no single log has to. Pure.
  *
- * A failover leaves no record, so a missing or stale log looks like a time without requests. The server says only since
- * when its present node is active. Before that, every node needs a log, if only an empty one, and a silence is trusted
- * only if it is short or every log continues after it.
+ * A failover leaves no record, so a missing or stale log looks like a period without requests. The server only reports
+ * when the current active node took over. For earlier times every node needs a log, even an empty one, and a period
+ * without records is trusted only if it is short or every log continues after it.
  */
 import { isoSecond } from '../../base/text/time.ts'
 import type { AuditRecord } from './record.ts'
 
-/** Which nodes of a server write audit logs. */
+/** Describes which nodes of a server write audit logs. */
 export interface LogWriters {
-  /** False if standbys serve reads and log them, or if the server did not say. */
+  /**
+   * True if only the active node writes a log. False if standbys serve and log reads, or if the server did not report
+   * this.
+   */
   readonly isActiveOnly: boolean
-  /** Unix ms. When the present active node took over, if it said so. */
+  /** When the current active node took over, in Unix ms, if the server reported it. */
   readonly activeSince?: number | undefined
-  /** How many nodes the server is known to have. */
+  /** The number of nodes that the server is known to have. */
   readonly nodes: number
-  /** How many of them have no log here, and are not known to have written none. */
+  /** The number of nodes whose log was not found, excluding nodes that are known not to have written one. */
   readonly missing: number
 }
 
 export interface TimelineGap {
-  /** Unix ms. Requests may be missing up to this time. */
+  /** The end of the gap, in Unix ms. Requests before this time may be missing. */
   readonly until: number
   readonly text: string
 }
@@ -32,13 +35,16 @@ interface Span {
   last: number
 }
 
-/** Twice the time between two rounds of the monitor. */
+/** The longest period without records that is not a gap: twice the monitor's interval. */
 const MAX_SILENCE_MS = 600_000
 
 export class Timeline {
   readonly #maxSilence: number
   readonly #logs = new Map<string, Span>()
-  /** A slot is as long as the longest trusted silence, so none can hide inside one. */
+  /**
+   * The first and last record time in each time slot. A slot is `#maxSilence` long, so a longer silence cannot be
+   * hidden inside one.
+   */
   readonly #slots = new Map<number, Span>()
   #enabledAt = Infinity
 
@@ -46,26 +52,26 @@ export class Timeline {
     this.#maxSilence = maxSilence
   }
 
-  /** Records may come in any order, and more than once. */
+  /** Adds a record. Records may arrive in any order and more than once. */
   add(log: string, { time, operation, path }: Pick<AuditRecord, 'time' | 'operation' | 'path'>): void {
     extend(this.#logs, log, time)
     extend(this.#slots, Math.floor(time / this.#maxSilence), time)
     if (operation === 'update' && path.startsWith('sys/audit/')) this.#enabledAt = Math.min(this.#enabledAt, time)
   }
 
-  /** The times after `since` in which a node may have been active whose log is missing or stale. */
+  /** Returns the periods after `since` during which the active node may have been one whose log is missing or stale. */
   gaps({ activeSince, nodes, missing }: LogWriters, since: number): TimelineGap[] {
     const slots = [...this.#slots.values()].sort((a, b) => a.first - b.first)
     const [oldest, newest] = [slots[0], slots.at(-1)]
     if (oldest === undefined || newest === undefined) return []
     const takeover = activeSince ?? Infinity
-    // No node has logged anything before the first audit device was enabled.
+    // No node can have logged anything before the first audit device was enabled.
     const start = oldest.first === this.#enabledAt ? Math.max(since, oldest.first) : since
     const logs = [...this.#logs.values()]
     const gaps: TimelineGap[] = []
     if (missing > 0 && takeover > start) {
       const when = activeSince === undefined ? '' : ` before ${isoSecond(activeSince)}`
-      const text = `no log of ${missing} of the ${nodes} nodes, which may have been active${when} (if a node never was, pass its empty log folder as --audit-log)`
+      const text = `missing the logs of ${missing} of the ${nodes} nodes, which may have been active${when} (for a node that was never active, pass its empty log folder with --audit-log)`
       gaps.push({ until: takeover, text })
     }
     let end = oldest.last
@@ -73,7 +79,7 @@ export class Timeline {
       const isLong = Math.min(first, takeover) - Math.max(end, start) > this.#maxSilence
       const isInEveryLog = logs.length >= nodes && logs.every((log) => log.first <= end && log.last >= first)
       if (isLong && !isInEveryLog) {
-        const text = `no log has a request from ${isoSecond(end)} to ${isoSecond(first)}, when a node with a missing or stale log may have been active`
+        const text = `no requests were logged from ${isoSecond(end)} to ${isoSecond(first)}, so a node whose log is missing or stale may have been active then`
         gaps.push({ until: first, text })
       }
       end = last
@@ -81,7 +87,7 @@ export class Timeline {
     if (activeSince !== undefined && newest.last < activeSince)
       gaps.push({
         until: Infinity,
-        text: `no log has a request since the active node took over at ${isoSecond(activeSince)}`,
+        text: `the logs contain no requests since the active node took over at ${isoSecond(activeSince)}`,
       })
     return gaps
   }

@@ -1,4 +1,4 @@
-/** Asks the nodes of a hub's Vault which of them write audit logs. It sends no token. */
+/** Queries the nodes of a hub's Vault to find out which of them write audit logs. Sends no token. */
 import { noToken, VaultClient, VaultError } from '../../vault/index.ts'
 import { HEARTBEAT_PATH, type NodeRole, readNodeRole, sendHeartbeat } from '../../vault/node-role.ts'
 import { withClient } from '../../vault/with-client.ts'
@@ -10,8 +10,8 @@ import { type AuditRecord, PROBE } from './record.ts'
 const TIMEOUT_MS = 5000
 
 /**
- * Returns the roles of the nodes that respond. Each standby that serves reads also gets one audited request: the log of
- * an idle standby would otherwise look the same as a stale copy.
+ * Returns the roles of the nodes that respond. Also sends one audited request to each standby that serves reads,
+ * because the log of an idle standby would otherwise look like a stale copy.
  */
 export async function probeNodes(hub: OpenHub, signal: AbortSignal): Promise<NodeRole[]> {
   if (hub.target.kind === 'embedded') return []
@@ -27,7 +27,8 @@ export async function probeNodes(hub: OpenHub, signal: AbortSignal): Promise<Nod
         if (role.isStandby && !role.standbysForward) await sendHeartbeat(client, signal)
         return [role]
       } catch (error) {
-        // Without a response, the logs are judged by the stricter rule.
+        // Skip a node that does not respond. If none responds, the logs are checked with the stricter rule that every
+        // node must have a log.
         if (error instanceof VaultError) return []
         throw error
       }
@@ -36,7 +37,10 @@ export async function probeNodes(hub: OpenHub, signal: AbortSignal): Promise<Nod
   return (await Promise.all(roles)).flat()
 }
 
-/** Such a record shows that a standby's log is current, and says nothing about the active node's. */
+/**
+ * Checks whether a record is a heartbeat. A heartbeat shows that a standby's log is current, but says nothing about the
+ * active node's log.
+ */
 export function isHeartbeat({ isProbe, path }: AuditRecord): boolean {
   return isProbe === true && path === HEARTBEAT_PATH
 }

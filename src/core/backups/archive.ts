@@ -1,4 +1,4 @@
-/** What a snapshot tells without a key. Every server writes a gzipped tar that ends with its sealed sums. */
+/** Inspects a snapshot without a key. Every server writes a gzipped tar archive that ends with its sealed checksums. */
 import { createHash } from 'node:crypto'
 import { createGunzip } from 'node:zlib'
 import { VarintReader } from './varints.ts'
@@ -10,23 +10,30 @@ export function sha256(bytes: Uint8Array): string {
   return createHash('sha256').update(bytes).digest('hex')
 }
 
-/** gzip's own sum finds a cut. A server whose seal fails ends the archive properly, but without its last file. */
+/**
+ * Checks that a snapshot is complete. The gzip checksum detects truncation. The last file is checked too, because a
+ * server whose seal fails writes a valid archive without that file.
+ */
 export async function isWhole(snapshot: Buffer): Promise<boolean> {
   return (await tailOf(snapshot))?.includes(SEALED_SUMS) === true
 }
 
-/** The ID of the seal key that a raft snapshot needs, if it records one. */
+/** Returns the ID of the seal key that a Raft snapshot needs, if the snapshot records one. */
 export async function sealKeyIdOf(snapshot: Buffer): Promise<string | undefined> {
   const tail = await tailOf(snapshot)
   const header = tail?.lastIndexOf(SEALED_SUMS) ?? -1
   if (tail === undefined || header === -1) return undefined
-  // After a tar header of 512 bytes comes a BlobInfo of go-kms-wrapping: field 5 is `key_info`, and its field 3 `key_id`.
+  // The 512-byte tar header is followed by a go-kms-wrapping BlobInfo, whose field 5 is `key_info`. Field 3 of
+  // `key_info` is `key_id`.
   const keyInfo = protobufField(tail.subarray(header + 512), 5)
   const id = keyInfo && protobufField(keyInfo, 3)?.toString()
   return id !== undefined && /^\w[\w-]*$/.test(id) ? id : undefined
 }
 
-/** A length-delimited field of a message that has only such fields and varints. */
+/**
+ * Returns a length-delimited field of a protobuf message. The message must contain only length-delimited fields and
+ * varints.
+ */
 function protobufField(message: Buffer, wanted: number): Buffer | undefined {
   const reader = new VarintReader(message)
   while (reader.at < message.length) {
@@ -37,7 +44,7 @@ function protobufField(message: Buffer, wanted: number): Buffer | undefined {
   return undefined
 }
 
-/** Undefined if gzip finds the snapshot damaged. */
+/** Returns the end of the decompressed snapshot, or undefined if the gzip data is damaged. */
 async function tailOf(snapshot: Buffer): Promise<Buffer | undefined> {
   let tail = Buffer.alloc(0)
   try {

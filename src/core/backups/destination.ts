@@ -1,20 +1,20 @@
 import type { S3Encryption } from './s3-encryption.ts'
 
-/** What it takes to open a destination. It holds no credential. */
+/** The settings needed to open a backup destination. They contain no credentials. */
 export interface DestinationSettings extends S3Encryption {
   /** A folder, or `s3://BUCKET/FOLDER`. */
   readonly address: string
-  /** The S3-compatible server, from the option or the environment. */
+  /** The URL of an S3-compatible server, from `--s3-endpoint` or the environment. */
   readonly s3Endpoint?: string | undefined
 }
 
-/** Where backups are stored: files by name, in a folder or a bucket. A file appears whole or not at all. */
+/** A folder or bucket that stores backups as named files. Writes are atomic. */
 export interface Destination extends DestinationSettings {
-  /** From each file's name to its size in bytes. */
+  /** Returns the size in bytes of each file whose name starts with `prefix`, keyed by name. */
   list(prefix: string): Promise<Map<string, number>>
-  /** Undefined if there is no such file. One of more than `most` bytes is not read. */
-  read(name: string, most: number): Promise<Buffer | 'too-large' | undefined>
+  /** Reads a file. Returns undefined if it does not exist, and 'too-large' if it exceeds `maxBytes`. */
+  read(name: string, maxBytes: number): Promise<Buffer | 'too-large' | undefined>
   write(name: string, bytes: Buffer): Promise<void>
-  /** `hidden`: a versioned bucket has only added a delete marker, and keeps the file's versions. */
+  /** Deletes a file. Returns `hidden` if a versioned bucket only added a delete marker and kept the file's versions. */
   remove(name: string): Promise<'deleted' | 'hidden'>
 }

@@ -1,4 +1,4 @@
-/** What goes wrong with a backup. The advice for each code is in `base/findings/backup.ts`. */
+/** Backup errors. The advice for each error code is in `base/findings/backup.ts`. */
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import type { FindingCode } from '../../base/findings/index.ts'
 
@@ -10,7 +10,7 @@ export class BackupError extends Error {
   }
 }
 
-/** Any error in one line, for work that goes on without the part that failed. */
+/** Formats any error as one line, for operations that continue after one part has failed. */
 export function reasonOf(error: unknown): string {
   const text = describeFailure(error)
     .problems.map(({ message }) => message)

@@ -1,4 +1,4 @@
-/** Keeps backups in a folder. A write waits for the disk, because older backups are removed next. */
+/** Stores backups in a local folder. Writes are flushed to disk, because older backups are removed right afterwards. */
 import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { writeDurably } from '../../base/system/private-files.ts'
@@ -12,7 +12,7 @@ export function folderPlace(folder: string): Destination {
   }
   const unlessAbsent = (error: NodeJS.ErrnoException): undefined => (error.code === 'ENOENT' ? undefined : fail(error))
   const write: Destination['write'] = async (name, bytes) => writeDurably(join(folder, name), bytes)
-  const read: Destination['read'] = async (name, most) => readStoredFile(join(folder, name), most)
+  const read: Destination['read'] = async (name, maxBytes) => readStoredFile(join(folder, name), maxBytes)
   return {
     address: folder,
     async list(prefix) {
@@ -23,8 +23,8 @@ export function folderPlace(folder: string): Destination {
       }
       return sizes
     },
-    read: (name, most) =>
-      read(name, most).catch((error: NodeJS.ErrnoException) =>
+    read: (name, maxBytes) =>
+      read(name, maxBytes).catch((error: NodeJS.ErrnoException) =>
         error instanceof FileLimitError && error.code === 'file-too-large' ? 'too-large' : unlessAbsent(error),
       ),
     write: (name, bytes) => write(name, bytes).catch(fail),

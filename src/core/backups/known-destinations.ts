@@ -1,4 +1,6 @@
-/** Remembers where this machine has stored an environment's backups, for commands that are given no destination. */
+/**
+ * Remembers where this machine has stored an environment's backups, for commands that are run without a destination.
+ */
 import { accessSync, constants, existsSync } from 'node:fs'
 import { z } from 'zod'
 import type { OpenHub } from '../runtime/open-hub.ts'
@@ -19,12 +21,15 @@ const STORED = z.object({
   ),
 })
 
-/** The one that was used last comes first. */
+/** Returns the known destinations, most recently used first. */
 export function readKnownDestinations(hub: OpenHub): DestinationSettings[] {
   return readLocal(hub, 'destinations', STORED)?.destinations ?? []
 }
 
-/** Does nothing in a read-only hub, such as that of a Kubernetes job. */
+/**
+ * Records a destination as the most recently used. Does nothing if the hub's folder is read-only, as in a Kubernetes
+ * job.
+ */
 export function rememberDestination(
   hub: OpenHub,
   { address, s3Endpoint, s3Sse, s3SseKmsKeyId }: DestinationSettings,
@@ -36,7 +41,10 @@ export function rememberDestination(
   })
 }
 
-/** A damaged file must not stop backups, so it is replaced. */
+/**
+ * Returns the known destinations, or none if their file is damaged. A damaged file is then overwritten, because it must
+ * not stop backups.
+ */
 function readableDestinations(hub: OpenHub): DestinationSettings[] {
   try {
     return readKnownDestinations(hub)

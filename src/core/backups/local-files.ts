@@ -1,4 +1,7 @@
-/** The small JSON files about backups in `.plenum` or beside a named store, one of each kind for an environment. None holds a secret. */
+/**
+ * Small JSON files with backup state, stored in `.plenum` or next to a named store. Each environment has one file of
+ * each kind. They contain no secrets.
+ */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { z } from 'zod'
@@ -14,7 +17,7 @@ export function localPath(hub: OpenHub, kind: Kind): string {
   return join(recordsFolder(hub), `${kind}.${hub.environment}.json`)
 }
 
-/** Undefined if there is no such file. @throws {BackupError} if it is damaged */
+/** Reads a state file. Returns undefined if it does not exist. @throws {BackupError} if the file is damaged */
 export function readLocal<T>(hub: OpenHub, kind: Kind, schema: z.ZodType<T>): T | undefined {
   const path = localPath(hub, kind)
   if (!existsSync(path)) return undefined
@@ -22,7 +25,11 @@ export function readLocal<T>(hub: OpenHub, kind: Kind, schema: z.ZodType<T>): T 
     return schema.parse(parseStoredJson(readStoredFile(path).toString()))
   } catch (cause) {
     if (cause instanceof FileLimitError) throw new BackupError('backup-format', cause.message, cause)
-    throw new BackupError('backup-format', `${shown(path)} is unreadable, damaged or from a newer Plenum`, cause)
+    throw new BackupError(
+      'backup-format',
+      `${shown(path)} is unreadable, damaged, or was written by a newer version of Plenum`,
+      cause,
+    )
   }
 }
 

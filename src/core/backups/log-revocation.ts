@@ -1,7 +1,7 @@
 /**
- * Adds an event to every copy of the revocation log that can be reached.
+ * Adds an event to every reachable copy of the revocation log.
  *
- * Invariant: it never fails or blocks the command that revokes. What did not work is a warning.
+ * Invariant: logging never fails or blocks the command that revokes. Failures are reported as warnings.
  */
 import { randomBytes } from 'node:crypto'
 import type { VaultClient } from '../../vault/index.ts'
@@ -25,10 +25,16 @@ interface LogTarget {
 type Attempt<T> = { readonly value: T; readonly why?: undefined } | { readonly value?: undefined; readonly why: string }
 
 const DESTINATION_TIMEOUT_MS = 5000
-/** Longer, because Vault has just responded, and the next backup depends on its copy. */
+/**
+ * Longer than the timeout for destinations, because Vault has just responded and the next backup depends on its copy of
+ * the log.
+ */
 const TIMEOUT_MS = 15_000
 
-/** Does nothing before the first backup, which no event can come after. */
+/**
+ * Records the revocations in the log. Does nothing if there are no backups yet, because no restore could then undo
+ * them.
+ */
 export async function logRevocation(
   open: OpenHub,
   { client, observer }: LogTarget,
@@ -39,13 +45,14 @@ export async function logRevocation(
   const state = await attempt((signal) => stateWrittenAt(client, hub, signal))
   const destinations = known.value ?? []
   const hasBackups = destinations.length > 0 || (state.value ?? 0) > 0
-  // A team member's login may remove entries, and sees nothing of the backups.
+  // A team member's login may remove entries but cannot read the backup state, so a failed read is expected for entry
+  // events.
   const mayBeBlind = revocations.every(({ kind }) => kind.endsWith('-entry'))
   if (!hasBackups && (state.why === undefined || mayBeBlind)) return
 
   const events = revocations.map((one) => newEvent(one, Date.now(), randomBytes(8)))
   if (parseEvents(events) === undefined)
-    return warn(observer, 'this name is too long for the revocation log', undefined, 'revocation-unlogged')
+    return warn(observer, 'the name is too long to be recorded in the revocation log', undefined, 'revocation-unlogged')
   const local = await attempt(async () => {
     addToLocalLog(open, events)
     return readLocalLog(open)
@@ -62,14 +69,19 @@ export async function logRevocation(
   )
   const failures = [known, ...sent].flatMap(({ why }) => why ?? [])
   if (destinations.length > 0 && failures.length === 0) return
-  const why = failures.join('; ') || 'this machine has taken none'
+  const why = failures.join('; ') || 'this machine has not taken any backups'
   const hint =
     inVault.why === undefined
-      ? 'the next `plenum backup` copies it there from Vault'
+      ? 'run `plenum backup` to copy the change from Vault to that log'
       : local.why === undefined
-        ? `Vault did not record it either (${inVault.why}): run \`plenum backup\` on this machine`
-        : `it is recorded nowhere (${inVault.why}; ${local.why}): repeat this command after a restore`
-  warn(observer, `this change is not in the revocation log beside the backups yet: ${why}`, hint, 'revocation-unlogged')
+        ? `the change was not recorded in Vault either (${inVault.why}): run \`plenum backup\` on this machine`
+        : `the change was not recorded anywhere (${inVault.why}; ${local.why}): repeat this command after any restore`
+  warn(
+    observer,
+    `this change is not yet in the revocation log stored with the backups: ${why}`,
+    hint,
+    'revocation-unlogged',
+  )
 }
 
 async function send(
@@ -81,11 +93,15 @@ async function send(
   const owner = { hub: hub.name, environment }
   const place = openDestination(known, env.all(), signal)
   if ((await place.list(prefixOf(owner))).size > 0) await addToStoredLog(place, owner, copies)
-  // An unmounted disk looks like an empty folder. An earlier destination that is empty has been given up.
-  else if (known.isLatest) throw new BackupError('backup-place', `${place.address} has no backups`)
+  // An empty latest destination is an error, because it may be an unmounted disk. An empty older destination is assumed
+  // to be abandoned.
+  else if (known.isLatest) throw new BackupError('backup-place', `no backups found in ${place.address}`)
 }
 
-/** The race covers work that ignores its signal, such as a read from a network disk that hangs. */
+/**
+ * Runs `work` with a timeout, and returns its result or the reason it failed. `Promise.race` covers work that ignores
+ * the signal, such as a read from a hung network disk.
+ */
 async function attempt<T>(work: (signal: AbortSignal) => Promise<T>, ms = TIMEOUT_MS): Promise<Attempt<T>> {
   const timeout = new AbortController()
   const expired = new Promise<never>((_, reject) => {

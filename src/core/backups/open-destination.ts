@@ -1,4 +1,4 @@
-/** Chooses between a folder and a bucket. Connects to nothing yet. */
+/** Creates a folder or bucket destination from its address, without connecting. */
 import { resolve } from 'node:path'
 import { wrongCall } from '../../base/findings/failure.ts'
 import type { Destination, DestinationSettings } from './destination.ts'
@@ -12,10 +12,13 @@ export function openDestination(
 ): Destination {
   if (address.startsWith('s3://')) return s3Place(address, { endpoint: s3Endpoint, s3Sse, s3SseKmsKeyId, env, signal })
   if ((s3Sse ?? s3SseKmsKeyId) !== undefined)
-    throw wrongCall('--s3-sse and --s3-sse-kms-key-id apply only to a bucket', 'remove them, or use s3://BUCKET/FOLDER')
+    throw wrongCall(
+      '--s3-sse and --s3-sse-kms-key-id apply only to S3 destinations',
+      'remove these options, or use a destination of the form s3://BUCKET/FOLDER',
+    )
   if (address !== '' && !/^\w+:\//.test(address) && s3Endpoint === undefined) return folderPlace(resolve(address))
   throw wrongCall(
-    'a place is a folder or s3://BUCKET/FOLDER',
-    'give the address of an S3-compatible server with --s3-endpoint, beside an s3:// place',
+    'invalid backup destination: expected a folder or s3://BUCKET/FOLDER',
+    'for an S3-compatible server, use an s3:// destination and pass the server URL with --s3-endpoint',
   )
 }

@@ -1,22 +1,25 @@
 /**
- * Orders backups, and finds those whose time cannot be right. Each backup gets a higher number than all that are known
- * when it is taken, so the order depends on no clock. Pure.
+ * Orders backups and detects wrong timestamps. Each backup gets a higher sequence number than all backups known when it
+ * is taken, so the order does not depend on any clock. Pure.
  */
 export interface Dated {
-  /** Absent in backups of older releases, which count as older than all numbered ones. */
+  /** The sequence number. Backups from older releases have none and sort as older than all numbered backups. */
   readonly sequence?: number | undefined
-  /** Unix ms. */
+  /** When the backup was taken, in Unix ms. */
   readonly takenAt: number
 }
 
-/** How far the clocks of two machines may differ. */
+/** The allowed clock difference between two machines. */
 const SKEW_MS = 300_000
 
 export function isInFuture({ takenAt }: Dated, now: number): boolean {
   return takenAt > now + SKEW_MS
 }
 
-/** A comparator. Where the numbers do not decide, a time in the future counts as the oldest. */
+/**
+ * Returns a comparator that sorts by sequence number, then by time, newest first. Among equal numbers, a backup dated
+ * in the future sorts as the oldest.
+ */
 export function newestFirst(now: number): (a: Dated, b: Dated) => number {
   return (a, b) =>
     (b.sequence ?? 0) - (a.sequence ?? 0) ||
@@ -29,8 +32,8 @@ export function nextSequence(known: readonly (Dated | undefined)[]): number {
 }
 
 /**
- * The backups that are dated in the future, or whose time contradicts the order. Of two that contradict each other, the
- * wrong one is the one that contradicts more; in a tie neither is trusted. `backups` has the newest first.
+ * Returns the backups whose timestamp is in the future or contradicts the sequence order. When two backups conflict,
+ * the one with more conflicts is considered wrong, or both in a tie. `backups` must be sorted newest first.
  */
 export function misdated<One extends Dated>(backups: readonly One[], now: number): Set<One> {
   const past = backups.filter((one) => !isInFuture(one, now))

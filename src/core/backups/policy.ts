@@ -1,16 +1,22 @@
-/** The role of a backup that runs with nobody there, and the fewest rights that it can work with. */
+/** The role for unattended backups, and its least-privilege policy. */
 import { AUTH_MOUNT, type Hub, policyText, TIMER, timerRoleName } from '../../hub/index.ts'
 import { statePath } from './vault-record.ts'
 
-/** A scratch server listens on loopback, so the secret_id that opens it is good for no other address. */
+/**
+ * The secret ID for a restore test is restricted to loopback, where the scratch server listens, so it is useless from
+ * any other address.
+ */
 export const SCRATCH_CIDR = '127.0.0.1/32'
 
-/** The name of the AppRole and of its policy. Its credential files are those of the hub's role `backup`. */
+/**
+ * Returns the name of the backup AppRole and of its policy. Its credential files are stored under the hub's `backup`
+ * role.
+ */
 export function backupRole(hub: Hub): string {
   return timerRoleName(hub, TIMER.backup)
 }
 
-/** The text of the policy. */
+/** Returns the text of the backup role's policy. */
 export function backupPolicy(hub: Hub): string {
   const { mount } = hub.vault
   const role = `auth/${AUTH_MOUNT}/role/${backupRole(hub)}`

@@ -1,24 +1,28 @@
 /**
- * The events of the revocation log: what was revoked, removed or retired. They hold names and accessors, never a value.
+ * The events in the revocation log, which record what was revoked, removed or retired. They contain names and
+ * accessors, never secret values.
  *
- * Invariant: no event grants anything or cancels another, so whoever can edit a log can only make a restore shut out more,
- * or hide an event. Times are shown, and decide nothing. Pure.
+ * Invariant: no event grants access or cancels another event, so anyone who can edit a log can only make a restore
+ * block more, or hide an event. Timestamps are only for display. Pure.
  */
 import { visible } from '../../base/sensitive/index.ts'
 
 export type Revocation =
-  /** `name` is what `plenum revoke` takes: `project:trading`, `role:ci`, `person:analyst`, `connection:broker`. */
+  /**
+   * `name` is an argument of `plenum revoke`, such as `project:trading`, `role:ci`, `person:analyst` or
+   * `connection:broker`.
+   */
   | { readonly kind: 'revoked'; readonly name: string }
   | { readonly kind: 'removed-person'; readonly name: string }
   | { readonly kind: 'removed-group'; readonly name: string; readonly mount: string }
-  /** `name` is `kind:id`. */
+  /** `name` has the form `kind:id`. */
   | { readonly kind: 'removed-entry'; readonly name: string }
-  /** An older backup has the entry `to` under `name`. */
+  /** The entry was renamed from `name` to `to`, so older backups contain it under `name`. */
   | { readonly kind: 'renamed-entry'; readonly name: string; readonly to: string }
   /** `name` is the role's name in Vault. */
   | { readonly kind: 'retired-secret-id'; readonly name: string; readonly accessor: string }
 
-/** `at` is Unix ms. */
+/** A revocation with a unique ID and its time (`at`) in Unix ms. */
 export type RevocationEvent = Revocation & { readonly id: string; readonly at: number }
 
 const TEXT = /./s
@@ -35,7 +39,10 @@ const FIELDS: Readonly<Record<Revocation['kind'], Readonly<Record<string, RegExp
   'retired-secret-id': { name: WORD, accessor: WORD },
 }
 
-/** Undefined unless all are valid. Unknown keys are dropped. Written without zod, which the web UI cannot bundle. */
+/**
+ * Parses stored events and drops unknown keys. Returns undefined if any event is invalid. Does not use zod, because the
+ * web UI cannot bundle it.
+ */
 export function parseEvents(stored: unknown): RevocationEvent[] | undefined {
   if (!Array.isArray(stored)) return undefined
   const events: RevocationEvent[] = []
@@ -66,20 +73,20 @@ export function newEvent(revocation: Revocation, at: number, random: Uint8Array)
   return { ...revocation, id: Array.from(random, (byte) => byte.toString(16).padStart(2, '0')).join(''), at }
 }
 
-/** Each event once. */
+/** Merges event lists and removes duplicates by ID. */
 export function mergeEvents(...lists: readonly (readonly RevocationEvent[])[]): RevocationEvent[] {
   return [...new Map(lists.flat().map((event) => [event.id, event])).values()]
 }
 
-/** The events that a store does not reflect, because its own log lacks them. */
+/** Returns the events that are missing from a store's own log, and so have not been applied to that store. */
 export function eventsAfter(all: readonly RevocationEvent[], inStore: readonly RevocationEvent[]): RevocationEvent[] {
   const known = new Set(inStore.map(({ id }) => id))
   return all.filter(({ id }) => !known.has(id))
 }
 
 /**
- * What to shut out for these events, each thing once. An entry counts under its earlier names too. Revocations come
- * first, because they need the person or the entry that a removal takes away.
+ * Returns the distinct revocations and removals to reapply for these events. A renamed entry is also included under its
+ * earlier names. Revocations come first, because they need the user or entry that a removal deletes.
  */
 export function targetsOf(events: readonly Revocation[]): Revocation[] {
   const renames = events.filter((one) => one.kind === 'renamed-entry')
@@ -102,7 +109,7 @@ export function describeRevocation(event: Revocation): string {
     case 'removed-person':
       return `person:${name} was removed`
     case 'removed-group':
-      return `group ${name} of auth/${visible(event.mount)} was removed`
+      return `group ${name} in auth/${visible(event.mount)} was removed`
     case 'removed-entry':
       return `${name} was removed`
     case 'renamed-entry':

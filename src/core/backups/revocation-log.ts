@@ -1,12 +1,12 @@
 /**
- * The three copies of the revocation log. `vault-log.ts` reads and writes the first.
+ * Manages the three copies of the revocation log. `vault-log.ts` reads and writes the copy in Vault.
  *
- *   in Vault, `plenum/HUB/revocation-log`   the events that this store reflects; a snapshot has those before it
- *   `HUB.ENV.revocations.json`              beside the backups: all events, also after Vault and the machine are lost
- *   `.plenum/revocations.ENV.json`       this machine's events, for logins that cannot write the other two
+ * - `plenum/HUB/revocation-log` in Vault: the events applied to this store. A snapshot contains the events before it.
+ * - `HUB.ENV.revocations.json` next to the backups: all events. This copy survives the loss of Vault and the machine.
+ * - `.plenum/revocations.ENV.json`: this machine's events, for logins that cannot write the other two copies.
  *
- * Invariant: an event enters Vault's copy only with the change that it describes. So the events that a restored store
- * lacks are those after its backup, whatever the clocks said.
+ * Invariant: an event is added to Vault's copy only together with the change that it describes. The events that a
+ * restored store lacks are therefore exactly those after its backup, regardless of clocks.
  */
 import { z } from 'zod'
 import { MAX_FILE_SIZE, sizeText, textWithGaps } from '../../base/text/index.ts'
@@ -40,7 +40,7 @@ export function addToLocalLog(hub: OpenHub, added: Events): void {
 export interface StoredLog {
   readonly state: 'ok' | 'missing' | 'damaged'
   readonly events: Events
-  /** When it last received all of Vault's copy, in Unix ms. Undefined if it never has. */
+  /** When this log was last synced with Vault's copy, in Unix ms. Undefined if it never was. */
   readonly syncedAt?: number | undefined
 }
 
@@ -59,19 +59,22 @@ export async function readStoredLog(place: Destination, owner: Owner): Promise<S
   return decode(await readLogFile(place, logFileOf(owner)))
 }
 
-/** A file that is too large is an error, and not a damaged log: it could not be kept before it is replaced. */
+/**
+ * Reads the log file. An oversized file throws instead of counting as damaged, because it could not be backed up before
+ * being replaced.
+ */
 async function readLogFile(place: Destination, file: string): Promise<Buffer | undefined> {
   const bytes = await place.read(file, MAX_FILE_SIZE)
   if (bytes !== 'too-large') return bytes
   throw new BackupError(
     'backup-place',
-    `${file} in ${place.address} is larger than ${sizeText(MAX_FILE_SIZE)}: move it away`,
+    `${file} in ${place.address} is larger than ${sizeText(MAX_FILE_SIZE)}: move the file elsewhere`,
   )
 }
 
 /**
- * Returns the state that the file had. A damaged one is kept under another name. Two writers at once can lose an event
- * here, which the next write adds again from its other copies.
+ * Adds events to the log next to the backups, and returns the file's previous state. A damaged file is saved under
+ * another name. Concurrent writers can lose an event, but the next write restores it from the other copies.
  */
 export async function addToStoredLog(
   place: Destination,
@@ -98,7 +101,10 @@ function decode(bytes: Buffer | undefined): StoredLog {
   return { state: 'damaged', events: [] }
 }
 
-/** Detects damage. It does not authenticate: whoever can write the file can also delete it. */
+/**
+ * Returns a checksum that detects corruption. It does not authenticate the file, because anyone who can write the file
+ * can also delete it.
+ */
 function sumOf(events: unknown): string {
   return sha256(Buffer.from(JSON.stringify(events)))
 }

@@ -1,9 +1,9 @@
 /**
- * A bucket of S3, or of a server that speaks its API, as a place for backups.
+ * A backup destination in a bucket on S3 or an S3-compatible server.
  *
- * Invariant: credentials come from variables, or files that variables name, and no metadata service is asked. Requests
- * follow no redirect, only the name of the bucket's region. Of a refusal only the code is shown,
- * because its text may repeat the session token.
+ * Invariant: credentials come from environment variables or the files that they point to, never from a metadata
+ * service. Requests never follow redirects, except to retry in the region that the response specifies. Only the code of
+ * an error response is shown, because its text may echo the session token.
  */
 import { createHash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -23,10 +23,11 @@ export interface S3Options extends S3Encryption {
 const ATTEMPTS = 3
 const REGION = /^[\w-]{1,63}$/
 
-/** `address` is `s3://BUCKET/FOLDER`. Connects to nothing yet. */
+/** Creates the destination without connecting. `address` has the form `s3://BUCKET/FOLDER`. */
 export function s3Place(address: string, options: S3Options): Destination {
   const [, bucket, path = ''] = /^s3:\/\/([a-z\d][a-z\d.-]+)((?:\/[\w=-][\w.=-]*)*)\/?$/.exec(address) ?? []
-  if (bucket === undefined) throw refusal('a bucket is written s3://BUCKET/FOLDER, with letters, digits and . _ - =')
+  if (bucket === undefined)
+    throw refusal('invalid S3 address: expected s3://BUCKET/FOLDER, using only letters, digits and . _ - =')
   const folder = `${path}/`.slice(1)
   const { env, s3Sse, s3SseKmsKeyId } = options
   const s3Endpoint = options.endpoint || env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL'] || undefined
@@ -41,7 +42,8 @@ export function s3Place(address: string, options: S3Options): Destination {
       const query = new URLSearchParams({ 'list-type': '2', prefix: `${folder}${prefix}` })
       for (;;) {
         const xml = String((await send('GET', `?${query.toString()}`)).bytes)
-        if (!xml.includes('<ListBucketResult')) throw refusal(`the server of ${address} does not answer as S3 does`)
+        if (!xml.includes('<ListBucketResult'))
+          throw refusal(`the server for ${address} did not return a valid S3 response`)
         for (const item of xml.split('<Contents>').slice(1))
           for (const key of textsOf(item, 'Key')) sizes.set(key.slice(folder.length), Number(textsOf(item, 'Size')[0]))
         const [next] = textsOf(xml, 'NextContinuationToken')
@@ -49,7 +51,7 @@ export function s3Place(address: string, options: S3Options): Destination {
         query.set('continuation-token', next)
       }
     },
-    read: async (name, most) => (await send('GET', `${folder}${name}`, undefined, most)).bytes,
+    read: async (name, maxBytes) => (await send('GET', `${folder}${name}`, undefined, maxBytes)).bytes,
     async write(name, bytes) {
       await send('PUT', `${folder}${name}`, bytes)
     },
@@ -66,17 +68,22 @@ function senderTo(bucket: string, options: S3Options) {
   let site = siteIn(env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || 'us-east-1')
   const encryption = encryptionHeaders(options)
   const signing = { ...credentialsOf(env), service: 's3' }
-  return async (method: string, rest: string, body?: Buffer, most = MAX_FILE_SIZE): Promise<Reply> => {
+  return async (method: string, rest: string, body?: Buffer, maxBytes = MAX_FILE_SIZE): Promise<Reply> => {
     const headers = {
       'x-amz-content-sha256': sha256(body ?? Buffer.alloc(0)),
-      // Object Lock requires a checksum on uploads, and this is the one that every S3 server knows.
+      // Object Lock requires a checksum on uploads, and Content-MD5 is the checksum that every S3 server supports.
       ...(body && { 'content-md5': createHash('md5').update(body).digest('base64'), ...encryption }),
     }
     let isMoved = false
     for (let attempt = 1; ; attempt += 1) {
       const { region, base } = site
       const signed = await new AwsV4Signer({ ...signing, region, method, url: `${base}/${rest}`, headers }).sign()
-      const reply = await exchange(signed.url, most, { method, headers: signed.headers, body: body ?? null, signal })
+      const reply = await exchange(signed.url, maxBytes, {
+        method,
+        headers: signed.headers,
+        body: body ?? null,
+        signal,
+      })
       const { status, why } = reply
       if (why === undefined) return reply
       if (why === '404 NoSuchKey' && method !== 'PUT') return {}
@@ -109,30 +116,33 @@ interface Reply {
   readonly bytes?: Body
   /** Why the request failed. */
   readonly why?: string
-  /** The bucket's region, if the failure names it. */
+  /** The bucket's region, if the error response includes it. */
   readonly region?: string | undefined
 }
 
-async function exchange(url: URL, most: number, request: RequestInit): Promise<Reply> {
+async function exchange(url: URL, maxBytes: number, request: RequestInit): Promise<Reply> {
   try {
     const answer = await fetch(url, { ...request, redirect: 'manual' })
     const { ok, status, headers } = answer
-    const bytes = await bodyOf(answer, ok ? most : MAX_FILE_SIZE)
+    const bytes = await bodyOf(answer, ok ? maxBytes : MAX_FILE_SIZE)
     if (ok) return { headers, bytes }
     const xml = String(bytes)
-    const code = /<Code>([\w.:]{1,60})</.exec(xml)?.[1] ?? 'without a code of S3'
+    const code = /<Code>([\w.:]{1,60})</.exec(xml)?.[1] ?? '(no S3 error code)'
     const named = [headers.get('x-amz-bucket-region') ?? '', ...textsOf(xml, 'Region')]
     const region = [301, 307, 400].includes(status) ? named.find((one) => REGION.test(one)) : undefined
     return { status, why: `${status} ${code}`, region }
   } catch (error) {
     if (!(error instanceof TypeError && error.cause instanceof Error)) throw error
-    return { why: error.cause.message || 'no connection' }
+    return { why: error.cause.message || 'connection failed' }
   }
 }
 
-/** The bytes are also counted, because a response need not announce its length. */
-async function bodyOf({ headers, body }: Response, most: number): Promise<Body> {
-  if (Number(headers.get('content-length')) > most) {
+/**
+ * Reads a response body up to `maxBytes`. Also counts the bytes as they arrive, because a response may have no
+ * Content-Length.
+ */
+async function bodyOf({ headers, body }: Response, maxBytes: number): Promise<Body> {
+  if (Number(headers.get('content-length')) > maxBytes) {
     await body?.cancel()
     return 'too-large'
   }
@@ -140,19 +150,22 @@ async function bodyOf({ headers, body }: Response, most: number): Promise<Body> 
   let size = 0
   for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
     size += chunk.length
-    if (size > most) return 'too-large'
+    if (size > maxBytes) return 'too-large'
     chunks.push(chunk)
   }
   return Buffer.concat(chunks)
 }
 
-/** Amazon has the bucket in the host's name, unless a dot in it would break the certificate; others have it in the path. */
+/**
+ * Returns the bucket's base URL. For Amazon S3 the bucket goes in the hostname, unless it contains a dot, which would
+ * not match the TLS certificate. For other servers it goes in the path.
+ */
 export function bucketUrl(bucket: string, region: string, endpoint: string | undefined): string {
-  if (!REGION.test(region)) throw refusal('AWS_REGION is not the name of a region')
+  if (!REGION.test(region)) throw refusal('AWS_REGION is not a valid region name')
   const amazon = `s3.${region}.amazonaws.com`
   if (!endpoint) return bucket.includes('.') ? `https://${amazon}/${bucket}` : `https://${bucket}.${amazon}`
   if (!/^https?:\/\/[^@?#\s]+$/.test(endpoint) || !URL.canParse(endpoint))
-    throw refusal('the S3 endpoint has to be an http or https address without credentials')
+    throw refusal('the S3 endpoint must be an http or https URL without credentials')
   return `${endpoint.replace(/\/+$/, '')}/${bucket}`
 }
 
@@ -160,16 +173,19 @@ function credentialsOf(env: NodeJS.ProcessEnv) {
   const read = (name: string): string => {
     const file = env[`${name}_FILE`]
     const value = (env[name] || (file ? textWithGaps({ bytes: readWithinLimit(file) }) : '')).trim()
-    if (/[^ -~]/.test(value)) throw refusal(`${name} has to be one line of ASCII`)
+    if (/[^ -~]/.test(value)) throw refusal(`${name} must be a single line of ASCII`)
     return value
   }
   const [accessKeyId, secretAccessKey] = [read('AWS_ACCESS_KEY_ID'), read('AWS_SECRET_ACCESS_KEY')]
   if (accessKeyId === '' || secretAccessKey === '')
-    throw refusal('S3 needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or these names with _FILE')
+    throw refusal('missing S3 credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or their _FILE variants')
   return { accessKeyId, secretAccessKey, sessionToken: read('AWS_SESSION_TOKEN') }
 }
 
-/** The names of backups have no character that XML would escape. */
+/**
+ * Returns the text of each `tag` element. No unescaping is needed, because backup names contain no characters that XML
+ * escapes.
+ */
 function textsOf(xml: string, tag: string): string[] {
   return [...xml.matchAll(new RegExp(`<${tag}>([^<]+)</${tag}>`, 'g'))].map(([, text = '']) => text)
 }

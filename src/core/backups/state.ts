@@ -1,16 +1,17 @@
 /**
- * The record of a hub's backups in its Vault: the last one, the newest that was proven, and a proof that failed since.
- * It holds no secret, and lets whoever watches the Vault see all this without access to the place of the backups.
+ * The backup state that a hub stores in its Vault: the last backup, the newest backup that passed a restore test, and
+ * any restore test that has failed since. It contains no secrets, and lets monitoring see the state without access to
+ * the backup destination.
  */
 import { z } from 'zod'
 import type { Hub } from '../../hub/index.ts'
 import { readSecret, type VaultClient } from '../../vault/index.ts'
 import { changeRecord, readRecord, statePath, type VaultRecord } from './vault-record.ts'
 
-/** Times are Unix ms. */
+/** A reference to one backup. Times are in Unix ms. */
 interface Recorded {
   readonly name: string
-  /** The folder or the s3:// address. */
+  /** The backup's destination: a folder or an s3:// address. */
   readonly place: string
   readonly takenAt: number
   readonly sequence?: number | undefined
@@ -19,9 +20,11 @@ interface Recorded {
 export interface BackupState {
   readonly last?: Recorded | undefined
   readonly proven?: (Recorded & { readonly provenAt: number }) | undefined
-  /** A backup newer than the proven one whose proof failed, with the code of the error. */
+  /** A backup newer than `proven` whose restore test failed, with the error code. */
   readonly failed?: (Recorded & { readonly code: string }) | undefined
-  /** A restore has left something open that was revoked, removed or retired after its backup. */
+  /**
+   * Set while a restore has not yet blocked everything that was revoked, removed or retired after its backup was taken.
+   */
   readonly restoreUnfinished?: true | undefined
 }
 
@@ -37,12 +40,12 @@ const RECORD: VaultRecord<BackupState> = {
   empty: {},
 }
 
-/** Empty before the first backup. */
+/** Returns the backup state, which is empty before the first backup. */
 export async function readBackupState(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<BackupState> {
   return (await readRecord(RECORD, { client, hub, signal })).content
 }
 
-/** When the record was last written, by the server's clock. 0 if there is none. */
+/** Returns when the state was last written, by the server's clock, or 0 if it does not exist. */
 export async function stateWrittenAt(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<number> {
   const found = await readSecret(client, hub.vault.mount, statePath(hub), { signal })
   return found.kind === 'found' ? found.createdAt : 0

@@ -1,4 +1,7 @@
-/** What `monitor` and `cluster status` say about backups: Vault's record, less what this machine can see to be gone. */
+/**
+ * The backup status that `monitor` and `cluster status` report: the state in Vault, adjusted for backup files that this
+ * machine finds missing or damaged.
+ */
 import type { VaultClient } from '../../vault/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { readKnownDestinations } from './known-destinations.ts'
@@ -9,9 +12,9 @@ import { checkFiles, findStored } from './stored.ts'
 import { hasUnfinishedRestore } from './unfinished-restore.ts'
 
 export interface BackupStatus extends BackupState {
-  /** What is wrong with the files of the last backup, which still shows as `last`. */
+  /** The problem with the last backup's files, if any. `last` is still set. */
   readonly lastLost?: string | undefined
-  /** What is wrong with the files of the proven backup. `proven` is absent then. */
+  /** The problem with the files of the last verified backup, if any. `proven` is then undefined. */
   readonly provenLost?: string | undefined
 }
 
@@ -28,7 +31,10 @@ export async function readBackupStatus(client: VaultClient, hub: OpenHub): Promi
   }
 }
 
-/** Checks presence and size, and only in a folder that this machine has backed up to: elsewhere the path means nothing. */
+/**
+ * Returns the problem with a backup's files, if any. Checks only presence and size, and only in folders that this
+ * machine has backed up to, because any other path may refer to a different machine.
+ */
 async function lossOf(hub: OpenHub, recorded: BackupState['last']): Promise<string | undefined> {
   if (recorded === undefined || recorded.place.startsWith('s3://')) return undefined
   const { name, place } = recorded
@@ -40,7 +46,7 @@ async function lossOf(hub: OpenHub, recorded: BackupState['last']): Promise<stri
     return checked?.file === 'ok' ? undefined : `${name} in ${place} is ${checked?.file ?? 'missing'}`
   } catch (error) {
     if (!(error instanceof BackupError)) throw error
-    // The monitor's user need not be allowed into the folder.
+    // The monitor's user may not have access to the folder, which is not a problem with the backup.
     if (error.cause instanceof Error && 'code' in error.cause && error.cause.code === 'EACCES') return undefined
     return error.message
   }

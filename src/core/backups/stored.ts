@@ -1,8 +1,9 @@
 /**
- * A backup in its place is two files: `NAME.snap.age` (or `.pgp`), which decrypts to the server's own snapshot, and
- * `NAME.json`, which describes it in plaintext, so that listing and retention need no key.
+ * A stored backup consists of two files. `NAME.snap.age` (or `.pgp`) decrypts to the server's own snapshot. `NAME.json`
+ * describes the backup in plaintext, so that listing and retention need no key.
  *
- * Invariant: the description is written after the snapshot was read back, so a backup that is listed was whole.
+ * Invariant: the description is written only after the snapshot has been read back, so every listed backup was complete
+ * when it was stored.
  */
 import { z } from 'zod'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -13,45 +14,53 @@ import { BackupError } from './errors.ts'
 import type { Destination } from './destination.ts'
 import { newestFirst } from './order.ts'
 
-/** Times are Unix ms. */
+/** The description of a backup, as stored in `NAME.json`. Times are in Unix ms. */
 export interface Backup {
   readonly version: 1
   readonly name: string
   readonly hub: string
   readonly environment: string
   readonly takenAt: number
-  /** Orders the backups of an environment, see order.ts. Absent in those of older releases. */
+  /** Orders the backups of an environment (see order.ts). Absent in backups from older releases. */
   readonly sequence?: number | undefined
-  /** When the record of backups was written, just before the snapshot and by the server's clock. */
+  /** When the backup state was written to Vault just before the snapshot, by the server's clock. */
   readonly markedAt?: number | undefined
-  /** It holds what a restore replaced. Only its name chooses it, so that a repeated restore does not take itself back. */
+  /**
+   * Set on a backup of the data that a restore replaced. It can only be selected by name, so that repeating a restore
+   * does not undo it.
+   */
   readonly replaced?: true | undefined
   readonly server: 'plenum' | 'raft'
-  /** The id of the cluster or store, which a restore brings along. */
+  /** The ID of the cluster or store. A restore also restores this ID. */
   readonly origin: string
-  /** Where Airflow was told that the embedded server listens. Absent in those of older releases. */
+  /** The embedded server's port, as configured for Airflow. Absent in backups from older releases. */
   readonly port?: number | undefined
   readonly seal: { readonly type: string; readonly shares: number; readonly threshold: number }
   readonly encryption: 'age' | 'pgp'
   readonly recipients: readonly string[]
-  /** This and the sum are of the encrypted file. */
+  /** The size of the encrypted file. `sha256` also refers to the encrypted file. */
   readonly bytes: number
   readonly sha256: string
-  /** A login that only the snapshot knows, encrypted like it, in base64. */
+  /** Login credentials that are valid only inside the snapshot, encrypted the same way and base64-encoded. */
   readonly login?: string | undefined
-  /** How many entries plenum.yaml declared, and how many of them Vault lacked. Absent in those of older releases. */
+  /**
+   * The number of entries that plenum.yaml declared, and how many of them were missing from Vault. Absent in backups
+   * from older releases.
+   */
   readonly declared?: Readonly<Record<'total' | 'missing', number>> | undefined
   readonly proof?: Readonly<Record<'at' | 'entries' | 'versions' | 'changedSince', number>> | undefined
 }
 
 export interface CheckedBackup extends Backup {
-  /** The state of the encrypted snapshot. `ok` says only as much as `checked`. */
+  /** The state of the encrypted snapshot. `ok` means only that it passed the check in `checked`. */
   readonly file: 'ok' | 'missing' | 'cut off' | 'altered' | 'unreadable'
   /** `size` compares presence and size with the description. `checksum` also reads the file and compares its SHA-256. */
   readonly checked: 'size' | 'checksum'
 }
 
-/** Above the largest snapshot that Plenum takes from a server (1 GiB), with room for its encryption. */
+/**
+ * Larger than the biggest snapshot that Plenum accepts from a server (1 GiB), to leave room for encryption overhead.
+ */
 const MAX_BACKUP_SIZE = 1536 * 2 ** 20
 
 const NAME = /^\w[\w.-]*-\d{8}T\d{6}\.\d{3}Z$/
@@ -91,8 +100,8 @@ export function backupName(owner: Owner, takenAt: number): string {
 }
 
 /**
- * The newest first. One whose description is damaged ('backup-format') or cannot be fetched ('backup-place') is passed
- * to `skipped`, and so is never removed.
+ * Lists an environment's backups, newest first. A backup whose description is damaged ('backup-format') or cannot be
+ * fetched ('backup-place') is reported to `skipped` and omitted, so it is never removed.
  */
 export async function listStored(
   place: Destination,
@@ -113,7 +122,7 @@ export async function listStored(
   return found.flat().sort(newestFirst(Date.now()))
 }
 
-/** For backups of one environment. Files are read one at a time, because each may be large. */
+/** Checks the snapshot files of one environment's backups. Files are read one at a time, because each may be large. */
 export async function checkFiles(
   place: Destination,
   backups: readonly Backup[],
@@ -136,7 +145,7 @@ export async function checkFiles(
 }
 
 function notFetched(file: string, cause: BackupError): BackupError {
-  return new BackupError('backup-place', `${file} cannot be read: ${cause.message}`, cause)
+  return new BackupError('backup-place', `cannot read ${file}: ${cause.message}`, cause)
 }
 
 function stateBySize({ bytes }: Backup, size: number | undefined): CheckedBackup['file'] {
@@ -150,12 +159,12 @@ function stateByContent(backup: Backup, content: Buffer | 'too-large' | undefine
   return bySize === 'ok' && content !== undefined && sha256(content) !== backup.sha256 ? 'altered' : bySize
 }
 
-/** The beginning of the names of an environment's backups. */
+/** Returns the name prefix of an environment's backups. */
 export function prefixOf({ hub, environment }: Owner): string {
   return `${hub}-${environment}-`
 }
 
-/** `given` is the name of a backup, or of one of its files. */
+/** Reads the description of a backup. `given` is the name of the backup or of one of its files. */
 export async function findStored(place: Destination, given: string): Promise<Backup | undefined> {
   const name = given.replace(/\.(?:json|snap\.\w+)$/, '')
   const bytes = NAME.test(name) ? await place.read(`${name}.json`, MAX_RECORD_SIZE) : undefined
@@ -167,7 +176,10 @@ export async function findStored(place: Destination, given: string): Promise<Bac
     )
   const { data } = DESCRIPTION.safeParse(parseStoredJson(textWithGaps({ bytes })))
   if (data?.name === name) return data
-  throw new BackupError('backup-format', `${name}.json in ${place.address} does not describe a backup of version 1`)
+  throw new BackupError(
+    'backup-format',
+    `${name}.json in ${place.address} is not a valid backup description (expected format version 1)`,
+  )
 }
 
 export async function store(place: Destination, backup: Backup, encrypted: Buffer): Promise<void> {
@@ -187,7 +199,10 @@ export async function readEncrypted(place: Destination, backup: Backup): Promise
   throw new BackupError('backup-damaged', `${fileOf(backup)} in ${place.address} is ${state}`)
 }
 
-/** The description goes last, so that the next run finds what this one left. */
+/**
+ * Removes a backup. The description is removed last, so that the next run still finds the backup if this one is
+ * interrupted.
+ */
 export async function removeStored(place: Destination, backup: Backup): Promise<'deleted' | 'hidden'> {
   const snapshot = await place.remove(fileOf(backup))
   await place.remove(`${backup.name}.json`)

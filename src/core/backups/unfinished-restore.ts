@@ -1,6 +1,7 @@
 /**
- * The marker of a restore that has begun and has not yet shut out what was revoked since its backup. It is written before
- * anything is replaced, and keeps what the replaced store knew. While it exists, `verify` fails and the monitor alerts.
+ * The marker file for a restore that has started but has not yet blocked what was revoked since its backup. It is
+ * written before anything is replaced, and preserves the revocations of the replaced store. While it exists, `verify`
+ * fails and the monitor raises an alert.
  */
 import { existsSync } from 'node:fs'
 import { z } from 'zod'
@@ -15,12 +16,12 @@ export interface UnfinishedRestore {
   readonly name: string
   /** The restored entries, as `kind:id`. Undefined if everything is restored. */
   readonly entries?: readonly string[] | undefined
-  /** Whether Vault is known to hold the backup. */
+  /** True once the backup is known to have been restored into Vault. */
   readonly isInstalled: boolean
   readonly events: readonly RevocationEvent[]
-  /** To be revoked unless they are, whatever the store's own log says. */
+  /** The names to revoke if they are not revoked already, regardless of the store's own log. */
   readonly revoked: readonly string[]
-  /** When the replaced store's log was read, in Unix ms. Undefined if there was none to read. */
+  /** When the replaced store's log was read, in Unix ms. Undefined if there was no log to read. */
   readonly replacedAt?: number | undefined
 }
 
@@ -36,8 +37,9 @@ const STORED = z.object({
 
 export const UNFINISHED_RESTORE: Problem = {
   code: 'restore-unfinished',
-  message: 'a restore is not finished: what was revoked, removed or retired after its backup may work again',
-  hint: 'run the same `plenum backup restore` again',
+  message:
+    'a restore has not finished: anything that was revoked, removed or retired after the backup was taken may work again',
+  hint: 'run the same `plenum backup restore` command again',
 }
 
 export function hasUnfinishedRestore(hub: OpenHub): boolean {

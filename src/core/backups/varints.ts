@@ -1,7 +1,7 @@
-/** Reads the variable-length integers of protobuf, in which Vault's snapshots store tags and lengths. */
+/** Reads protobuf varints, which Vault's snapshots use for tags and lengths. */
 
 export class VarintReader {
-  /** The offset of the next byte. The caller moves it past the fields between two integers. */
+  /** The offset of the next byte. The caller advances it to skip the field data between two varints. */
   at = 0
   readonly #bytes: Buffer
 
@@ -9,7 +9,7 @@ export class VarintReader {
     this.#bytes = bytes
   }
 
-  /** An integer that is cut off ends there, and leaves `at` beyond the end. */
+  /** Reads the next varint. If the input is truncated, returns the partial value and leaves `at` past the end. */
   next(): number {
     for (let value = 0, weight = 1; ; weight *= 128) {
       const byte = this.#bytes[this.at++] ?? 0

@@ -1,11 +1,14 @@
-/** Vault's copy of the revocation log. It needs no Node, because the web UI adds to it too. */
+/** Vault's copy of the revocation log. Uses no Node APIs, because the web UI also writes to the log. */
 import { ownFolder } from '../../hub/index.ts'
 import { mergeEvents, parseEvents, type RevocationEvent } from './revocation-events.ts'
 import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from './vault-record.ts'
 
 type Events = readonly RevocationEvent[]
 
-/** Keeps the record far below the size limit of an entry. A retirement that drops out is at worst looked up again. */
+/**
+ * Limits the `retired-secret-id` events, to keep the log far below Vault's entry size limit. At worst, a dropped event
+ * causes its secret ID to be looked up again.
+ */
 const MAX_RETIREMENTS = 1000
 
 const IN_VAULT: VaultRecord<{ events: Events }> = {

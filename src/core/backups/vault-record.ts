@@ -1,13 +1,13 @@
-/** Reads and changes one of Plenum's records about backups in a hub's Vault. They hold no secret. */
+/** Reads and updates Plenum's backup records in a hub's Vault. The records contain no secrets. */
 import { type Hub, ownFolder } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { type JsonRecord, readSecret, VaultError, type VaultRequester, writeSecret } from '../../vault/index.ts'
 import { BackupError } from './errors.ts'
 
 export interface VaultRecord<T> {
-  /** Below the hub's mount. */
+  /** Returns the record's path under the hub's mount. */
   readonly pathOf: (hub: Pick<Hub, 'name'>) => string
-  /** Without `version`, which is 1. */
+  /** The record's schema, excluding the `version` field, which is always 1. */
   readonly schema: { safeParse(stored: JsonRecord): { readonly data?: T | undefined } }
   readonly empty: T
 }
@@ -20,12 +20,12 @@ export interface RecordTarget {
 
 const ATTEMPTS = 5
 
-/** The record of `state.ts`, below the hub's mount. It exists from the first backup on. */
+/** Returns the path of the backup state (see `state.ts`) under the hub's mount. The first backup creates it. */
 export function statePath(hub: Pick<Hub, 'name'>): string {
   return `${ownFolder(hub)}/backup`
 }
 
-/** @throws {BackupError} if it is damaged */
+/** Returns the record and its version for check-and-set. @throws {BackupError} if the record is damaged */
 export async function readRecord<T>(
   { pathOf, schema, empty }: VaultRecord<T>,
   { client, hub, signal }: RecordTarget,
@@ -35,7 +35,10 @@ export async function readRecord<T>(
   const stored = found.data.reveal()
   const { data } = schema.safeParse(stored)
   if (data === undefined || stored['version'] !== 1)
-    throw new BackupError('backup-format', `${hub.vault.mount}/${pathOf(hub)} is not a record of version 1`)
+    throw new BackupError(
+      'backup-format',
+      `${hub.vault.mount}/${pathOf(hub)} is not a valid backup record (expected format version 1)`,
+    )
   return { content: data, cas: found.version }
 }
 

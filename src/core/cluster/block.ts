@@ -1,4 +1,7 @@
-/** Reads a block of a server's configuration the way the server does: in HCL or JSON, with `"true"` and `1` for true. */
+/**
+ * Reads blocks of a server's configuration as the server does: the source may be HCL or JSON, and `"true"` and `1`
+ * count as true.
+ */
 import type { Position, SyntaxEntry, SyntaxNode } from '../../server/hcl/index.ts'
 
 export interface Block {
@@ -6,7 +9,7 @@ export interface Block {
   readonly entries: readonly SyntaxEntry[]
 }
 
-/** The blocks at this path of keys and labels, in which `*` is any label. */
+/** Returns the blocks at the given path of keys and labels. `*` matches any label. */
 export function blocks(block: Block, ...[key, ...rest]: readonly string[]): Block[] {
   if (key === undefined) return [block]
   return block.entries
@@ -18,24 +21,24 @@ export function blocks(block: Block, ...[key, ...rest]: readonly string[]): Bloc
     )
 }
 
-/** Where the key is, or the block if it lacks the key. */
+/** Returns the position of the key, or of the block if the key is missing. */
 export function placeOf(block: Block, key: string): Position {
   return (entryOf(block, key) ?? block).at
 }
 
-/** Empty if the key is missing. */
+/** Returns the key's value as a string, or an empty string if the key is missing. */
 export function textOf(block: Block, key: string): string {
   const entry = entryOf(block, key)
   return entry === undefined ? '' : leavesOf(entry.value).join(',')
 }
 
-/** Undefined if the key is missing. */
+/** Returns the key's value as a boolean, or undefined if the key is missing. */
 export function flagOf(block: Block, key: string): boolean | undefined {
   const text = textOf(block, key)
   return text === '' ? undefined : !/^(?:0|f|false)$/i.test(text)
 }
 
-/** A text that is equal for blocks that say the same, in whatever order and form. */
+/** Returns a canonical string for comparing blocks. It does not depend on the order of settings or on their syntax. */
 export function meaningOf(all: readonly Block[]): string {
   return JSON.stringify(all.flatMap((block) => leavesOf({ kind: 'object', ...block })).sort())
 }

@@ -1,4 +1,7 @@
-/** What runs the nodes and stands in front of them: a systemd unit with log rotation or a compose service, and HAProxy. */
+/**
+ * Generates a cluster's deployment files: systemd units with log rotation or a compose service, and the HAProxy
+ * configuration.
+ */
 import { stringify } from 'yaml'
 import {
   type ClusterDescription,
@@ -10,7 +13,10 @@ import {
 } from './description.ts'
 import { serverConfig } from './server-config.ts'
 
-/** Every file that follows from the description alone, by its path in the cluster's folder. None holds a secret. */
+/**
+ * Returns the files that can be generated from the description alone, keyed by path in the cluster's folder. They
+ * contain no secrets.
+ */
 export function deploymentFiles(cluster: ClusterDescription): Map<string, string> {
   const files = new Map<string, string>()
   for (const node of cluster.nodes) {
@@ -26,7 +32,7 @@ export function deploymentFiles(cluster: ClusterDescription): Map<string, string
   return files
 }
 
-/** The cluster as an environment of plenum.yaml. */
+/** Returns the plenum.yaml snippet that declares the cluster as an environment. */
 export function environmentYaml({ nodes, balancer, platform, caFile }: ClusterDescription, name: string): string {
   const [address, ...others] = nodes.map((node) => node.address)
   const service = platform === 'compose' ? nodes.find(isOnLoopback) : undefined
@@ -44,15 +50,18 @@ export interface ComposeParts {
   readonly volumes: Readonly<Record<string, object>>
 }
 
-/** `folder` is the way from the compose file to the cluster's folder, such as `./cluster/prod`. */
+/**
+ * Returns a node's compose service and volumes. `folder` is the cluster's folder relative to the compose file, such as
+ * `./cluster/prod`.
+ */
 export function composeParts(node: ClusterNode, folder: string): ComposeParts {
   const port = portOf(node.address)
   const [data, logs] = [`${node.name}-data`, `${node.name}-logs`]
   const source = `${folder}/${node.name}`.replaceAll('$', () => '$$')
-  const asked = [`-address=https://127.0.0.1:${port}`, '-ca-cert=ca.pem', `-tls-server-name=${node.name}`]
+  const statusFlags = [`-address=https://127.0.0.1:${port}`, '-ca-cert=ca.pem', `-tls-server-name=${node.name}`]
   const service = {
     image: `openbao/openbao:${OPENBAO_VERSION}`,
-    // The image's own entry point would try to take over the mounted files.
+    // The image's default entry point would try to take ownership of the mounted files.
     entrypoint: ['bao'],
     command: ['server', '-config=server.hcl'],
     user: 'openbao',
@@ -68,7 +77,7 @@ export function composeParts(node: ClusterNode, folder: string): ComposeParts {
       `${logs}:/openbao/logs`,
     ],
     logging: { driver: 'local' },
-    healthcheck: { test: ['CMD', 'bao', 'status', ...asked], interval: '5s', timeout: '5s', start_period: '60s' },
+    healthcheck: { test: ['CMD', 'bao', 'status', ...statusFlags], interval: '5s', timeout: '5s', start_period: '60s' },
   }
   return { services: { [node.name]: service }, volumes: { [data]: {}, [logs]: {} } }
 }
@@ -129,7 +138,7 @@ function logRotation({ server }: ClusterDescription): string {
 function haproxy({ nodes, server }: ClusterDescription, balancer: string): string {
   const servers = nodes.map(({ name, address }) => {
     const host = hostOf(address)
-    // HAProxy compares DNS names alone.
+    // HAProxy's `verifyhost` only supports DNS names, not IP addresses.
     const verified = /^[\d.]+$|:/.test(host) ? '' : ` verifyhost ${host}`
     return `  server ${name} ${address.slice('https://'.length)}${verified}`
   })

@@ -1,20 +1,22 @@
 /**
- * What a cluster is made of, as `cluster.json` stores it. Every other file of the cluster's folder, keys aside, follows
- * from this, so whatever is refused here cannot be written. Files are named relative to that folder.
+ * The description of a cluster, as stored in `cluster.json`. All other files in the cluster's folder, except keys, are
+ * generated from it, so validating the description also validates them. File paths are relative to that folder.
  */
 import { z } from 'zod'
 import { isLoopbackHost } from '../../base/text/index.ts'
 
-/** The release that the files are written for, and that is fetched where none is installed. */
+/** The OpenBao release that the generated files target. Plenum downloads this release if none is installed. */
 export const OPENBAO_VERSION = '2.7.2'
 
 export interface ClusterNode {
   readonly name: string
-  /** For clients. Nodes talk to each other on the next port. */
+  /** The address for clients. Nodes talk to each other on this port plus one. */
   readonly address: string
 }
 
-/** A key of the static seal. A node re-encrypts with the current one what the `previous` one has encrypted. */
+/**
+ * A key of the static seal. Nodes use the current key to re-encrypt data that was encrypted with the `previous` key.
+ */
 interface SealKey {
   readonly keyId: string
   readonly keyFile: string
@@ -36,7 +38,7 @@ export interface ClusterDescription {
         readonly key: string
         readonly hasCa: boolean
       }
-  /** Whether Plenum's own authority signs the nodes' certificates. */
+  /** `own` if Plenum's CA signs the nodes' certificates, `given` if the user supplies them. */
   readonly tls: 'own' | 'given'
   readonly caFile: string
   readonly audit: readonly {
@@ -46,12 +48,15 @@ export interface ClusterDescription {
   }[]
 }
 
-/** Narrow on purpose: these texts go into HCL, units and HAProxy's file as they are. */
+/**
+ * These patterns are deliberately strict, because the values are written unescaped into HCL, systemd units and
+ * haproxy.cfg.
+ */
 const address = z
   .string()
   .regex(/^https:\/\/(?:[a-z\d](?:[a-z\d.-]*[a-z\d])?|\[[a-f\d:]+\]):[1-9]\d{0,4}$/, 'must be https://HOST:PORT')
-  .refine((text) => URL.canParse(text) && portOf(text) < 65_535, 'must name a host, and a port below 65535')
-const word = z.string().regex(/^\w[\w-]*$/, 'may have letters, digits, - and _')
+  .refine((text) => URL.canParse(text) && portOf(text) < 65_535, 'must have a valid host and a port below 65535')
+const word = z.string().regex(/^\w[\w-]*$/, 'must contain only letters, digits, - and _')
 
 const SEAL_KEY = { keyId: word, keyFile: z.string() }
 
@@ -75,7 +80,7 @@ export function sealKeyFile(keyId: string): string {
   return keyId === '1' ? 'seal.key' : `seal-${keyId}.key`
 }
 
-/** Without the brackets of an IPv6 address. */
+/** Returns the URL's host name, without the brackets of an IPv6 address. */
 export function hostOf(url: string): string {
   return new URL(url).hostname.replaceAll(/^\[|\]$/g, '')
 }
@@ -88,25 +93,29 @@ export function isOnLoopback(node: Pick<ClusterNode, 'address'>): boolean {
   return isLoopbackHost(hostOf(node.address))
 }
 
-/** The names under which clients reach a node. TLS passes through the balancer, so its name is among them. */
+/**
+ * Returns the host names that clients use to reach a node. They include the load balancer's name, because TLS passes
+ * through it.
+ */
 export function namesOf({ balancer, platform }: ClusterDescription, node: ClusterNode): string[] {
   const hosts = [node.address, ...(balancer === undefined ? [] : [balancer])].map(hostOf)
   return [...new Set(platform === 'compose' ? [...hosts, node.name] : hosts)]
 }
 
-/** Why these parts do not work together, or `undefined` if they do. */
+/** Returns the reason why the description is invalid, or `undefined` if it is valid. */
 export function whyUnworkable({ server, platform, nodes, seal, balancer }: ClusterDescription): string | undefined {
-  if (nodes.length !== 1 && nodes.length !== 3) return `a cluster has one node or three, not ${nodes.length}`
+  if (nodes.length !== 1 && nodes.length !== 3) return `a cluster must have 1 or 3 nodes, not ${nodes.length}`
   if (new Set(nodes.map(({ name }) => name)).size < nodes.length) return 'two nodes have the same name'
   const places = nodes.flatMap((node) => [0, 1].map((up) => `${hostOf(node.address)}:${portOf(node.address) + up}`))
   if (balancer !== undefined) places.push(`${hostOf(balancer)}:${portOf(balancer)}`)
   const twice = places.find((place, index) => places.indexOf(place) < index)
-  if (twice !== undefined) return `${twice} is needed twice: each node takes its port and the next one`
-  if (nodes.some(isOnLoopback) && !nodes.every(isOnLoopback)) return 'other machines cannot reach a node on loopback'
-  if (server === 'vault' && seal.kind === 'static') return 'HashiCorp Vault has no static seal'
+  if (twice !== undefined) return `port conflict at ${twice}: each node uses its own port and the next higher port`
+  if (nodes.some(isOnLoopback) && !nodes.every(isOnLoopback))
+    return 'cannot mix loopback and non-loopback node addresses: other machines cannot reach a node on loopback'
+  if (server === 'vault' && seal.kind === 'static') return 'HashiCorp Vault does not support the static seal'
   if (seal.kind === 'transit' && places.includes(`${hostOf(seal.address)}:${portOf(seal.address)}`))
     return 'a cluster cannot be its own transit seal'
   if (platform === 'compose' && (nodes.length > 1 || seal.kind !== 'static'))
-    return 'the compose service is one OpenBao node with the static seal'
+    return 'a compose cluster must be a single OpenBao node with the static seal'
   return undefined
 }

@@ -1,11 +1,12 @@
 /**
- * The folder that `plenum cluster config` writes, `cluster/<env>/` of the hub unless `--dir` names another (0700).
+ * Reads the folder that `plenum cluster config` writes (mode 0700). It is `cluster/<env>/` in the hub unless `--dir` is
+ * passed.
  *
- *   cluster.json                 the description, see cluster/description.ts
- *   ca.pem, ca.key, seal.key     the authority and the static seal's key
- *   haproxy.cfg, compose.yaml
- *   <node>/                      all that one node needs, and its working directory: server.hcl, node.pem, node.key, …
- *     data/, logs/, server.pid   of a node that runs on this machine
+ * - `cluster.json`: the description, see cluster/description.ts
+ * - `ca.pem`, `ca.key`, `seal.key`: the CA and the static seal's key
+ * - `haproxy.cfg`, `compose.yaml`
+ * - `<node>/`: a node's working directory, with all of its files (server.hcl, node.pem, node.key, …)
+ * - `<node>/data/`, `<node>/logs/`, `<node>/server.pid`: used by a node that runs on this machine
  */
 import { existsSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
@@ -22,18 +23,18 @@ export interface ClusterOptions extends HubOptions {
 /** `path`, `caFile` and each `keyFile` are absolute. */
 export type ClusterFolder = ClusterDescription & { readonly path: string }
 
-/** plenum.yaml need not have the environment yet. */
+/** Returns the path of the cluster's folder. The environment does not have to be declared in plenum.yaml yet. */
 export function clusterPath({ dir, hub, environment }: ClusterOptions): string {
   if (dir !== undefined) return resolve(dir)
   if (!/^\w[\w.-]*$/.test(environment))
-    throw new CommandError('environment-unknown', `${JSON.stringify(environment)} is no name of an environment`, {
+    throw new CommandError('environment-unknown', `invalid environment name ${JSON.stringify(environment)}`, {
       hint: 'use letters, digits, - and _',
       status: 2,
     })
   return join(findHub(hub).folder, 'cluster', environment)
 }
 
-/** Undefined if Plenum has configured no cluster there. @throws {CommandError} */
+/** Reads the cluster's folder. Returns undefined if it contains no cluster.json. @throws {CommandError} */
 export function readClusterFolder(options: ClusterOptions): ClusterFolder | undefined {
   const path = clusterPath(options)
   const cluster = readDescription(path)
@@ -52,12 +53,12 @@ export function readClusterFolder(options: ClusterOptions): ClusterFolder | unde
 export function requireClusterFolder(options: ClusterOptions): ClusterFolder {
   const folder = readClusterFolder(options)
   if (folder !== undefined) return folder
-  throw new CommandError('cluster-not-configured', `there is no cluster.json in ${shown(clusterPath(options))}`, {
-    hint: 'choose the environment with -e or the folder with --dir; `plenum cluster config` writes one',
+  throw new CommandError('cluster-not-configured', `cluster.json not found in ${shown(clusterPath(options))}`, {
+    hint: 'select the environment with -e or the folder with --dir, or run `plenum cluster config` to create the file',
   })
 }
 
-/** What plenum.yaml needs to reach this cluster. */
+/** Returns the plenum.yaml snippet for connecting to this cluster. */
 export function environmentText(folder: ClusterFolder, { hub, environment }: HubOptions): string {
   const found = hub === undefined ? nearestHub() : findHub(hub)
   const caFile = found === undefined ? folder.caFile : relative(found.folder, folder.caFile)
@@ -69,16 +70,16 @@ export function readDescription(folder: string): ClusterDescription | undefined 
   if (!existsSync(file)) return undefined
   const refuse = (why: string) =>
     new CommandError('cluster-description-unreadable', `${shown(file)}: ${why}`, {
-      hint: 'take it from version control again; a version above 1 needs a newer Plenum',
+      hint: 'restore the file from version control, or upgrade Plenum if its "version" is greater than 1',
     })
   try {
     return workable(JSON.parse(readStoredText(file)), refuse)
   } catch (error) {
-    throw error instanceof SyntaxError ? refuse('it is no JSON') : error
+    throw error instanceof SyntaxError ? refuse('invalid JSON') : error
   }
 }
 
-/** Returns `value` if it describes a cluster that works. */
+/** Validates `value` as a cluster description and returns it. Throws the error from `refuse` if it is invalid. */
 export function workable(value: unknown, refuse: (why: string) => Error): ClusterDescription {
   const parsed = descriptionSchema.safeParse(value)
   if (!parsed.success) throw refuse(`${parsed.error.issues[0]?.path.join('.')}: ${parsed.error.issues[0]?.message}`)
@@ -99,13 +100,13 @@ export function readIfThere(file: string): string | undefined {
   return existsSync(file) ? readStoredText(file) : undefined
 }
 
-/** What the seal of the node in `home` takes from the environment. */
+/** Returns the environment variables that a node's seal needs, read from `seal.env` in the node's folder `home`. */
 export function sealVariables(home: string): Record<string, string> {
   const token = /^VAULT_TOKEN=(.+)/.exec(readIfThere(join(home, 'seal.env')) ?? '')?.[1]
   return token === undefined ? {} : { VAULT_TOKEN: token }
 }
 
-/** Whether one of these addresses is that of a node in the folder, or of its balancer. */
+/** Checks whether any of the addresses belongs to one of the cluster's nodes or to its load balancer. */
 export function describesCluster({ nodes, balancer }: ClusterFolder, addresses: readonly string[]): boolean {
   return addresses.some((address) => address === balancer || nodes.some((node) => node.address === address))
 }

@@ -1,4 +1,4 @@
-/** Looks at the certificate that a node presents, with a handshake and no request. */
+/** Fetches the certificate that a node presents. Only a TLS handshake is performed, and no request is sent. */
 import { isIP } from 'node:net'
 import { type ConnectionOptions, connect, type PeerCertificate } from 'node:tls'
 import { hostOf, portOf } from './description.ts'
@@ -6,13 +6,16 @@ import type { Endpoint } from '../runtime/endpoint.ts'
 
 const TIMEOUT_MS = 10_000
 
-/** `refused` is a certificate that a client with `trust` does not accept, such as one that has ended. */
+/**
+ * Returns the certificate served at `address`. Returns `refused` if it fails verification with `trust` (for example, it
+ * has expired), and `silent` if the connection fails.
+ */
 export function servedCertificate(
   address: string,
   trust: ConnectionOptions,
 ): Promise<PeerCertificate | 'refused' | 'silent'> {
   const host = hostOf(address)
-  // A proxy chooses its certificate by this name, which `connect` does not send by itself.
+  // A proxy selects its certificate by the SNI name, which `connect` does not send by default.
   const servername = trust.servername ?? (isIP(host) === 0 ? host : undefined)
   return new Promise((resolve) => {
     const socket = connect({ ...trust, host, servername, port: portOf(address) }, () => {
@@ -25,7 +28,10 @@ export function servedCertificate(
   })
 }
 
-/** The certificate that a client with these settings gets and accepts, if there is one. */
+/**
+ * Returns the certificate served at `address` if a client with these connection settings accepts it, and undefined
+ * otherwise.
+ */
 export async function servedTo(
   connection: Endpoint['connection'],
   address: string,

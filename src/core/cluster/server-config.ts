@@ -1,16 +1,23 @@
 /**
- * The text of a node's `server.hcl`. Its paths count from the node's folder, which is the server's working directory:
- * so the same text runs under systemd and in a rehearsal, and the audit blocks are equal on all nodes, as they must be.
+ * Generates a node's `server.hcl`. Paths in it are relative to the node's folder, which is the server's working
+ * directory. As a result, the same file works under systemd and in a local test cluster, and the audit blocks are
+ * identical on all nodes, which is required.
  */
 import { type ClusterDescription, type ClusterNode, hostOf, isOnLoopback, portOf } from './description.ts'
 
-/** The longest lifetime that a hub relies on: 90 days, of the secret_id of its pipeline. */
+/** The longest TTL that a hub needs: 90 days, for its pipeline's secret ID. */
 export const MAX_HOURS = 2160
 
-/** In the image, the node's folder is /openbao/config, and these two beside it belong to the server's user. */
+/**
+ * In the container image, the node's folder is /openbao/config, and the server's user owns the sibling folders `file`
+ * and `logs`.
+ */
 const FOLDERS = { systemd: { data: 'data', logs: 'logs' }, compose: { data: '../file', logs: '../logs' } }
 
-/** A server answers while one device can write, so the second one does not need the disk of the first. */
+/**
+ * Returns two audit devices. The server keeps responding as long as one of them can write, so the second does not
+ * depend on the first one's disk.
+ */
 export function auditDevices(platform: ClusterDescription['platform']): ClusterDescription['audit'] {
   return [
     { name: 'file', type: 'file', options: { file_path: `${FOLDERS[platform].logs}/audit.log`, mode: '0600' } },
@@ -38,7 +45,7 @@ export function serverConfig(cluster: ClusterDescription, node: ClusterNode): st
     ],
     block('storage "raft"', [
       ...settings({ path: FOLDERS[cluster.platform].data, node_id: node.name, performance_multiplier: 1 }),
-      // A new node votes as soon as it has proved stable, and not up to ten seconds later.
+      // Lets a new node become a voter as soon as it is stable, instead of up to ten seconds later.
       ...(peers.length === 0 ? [] : settings({ autopilot_reconcile_interval: '2s' })),
       ...peers.flatMap(({ address }) =>
         block('retry_join', settings({ leader_api_addr: address, leader_ca_cert_file: 'ca.pem' })),
@@ -64,8 +71,8 @@ export function serverConfig(cluster: ClusterDescription, node: ClusterNode): st
 }
 
 /**
- * One node on loopback that opens a backup. It gives a root token for shares alone.
- * A string is a `seal` block.
+ * Returns the configuration of a single loopback node that is used to open a backup. The node generates a root token
+ * from key shares without further authentication. If `seal` is a string, it is a complete `seal` block.
  */
 export function scratchConfig(
   server: ClusterDescription['server'],
@@ -98,7 +105,10 @@ function sealBlock(seal: ClusterDescription['seal']): string[] {
   return block('seal "transit"', settings({ address: seal.address, mount_path: seal.mount, key_name: seal.key, ...ca }))
 }
 
-/** As little as lets somebody in: a store whose self-initialisation fails never unseals again. */
+/**
+ * Returns the `initialize` block that creates the first administrator. It is minimal, because a server whose
+ * self-initialisation fails never unseals again.
+ */
 function firstAdministrator(): string[] {
   const request = (name: string, path: string, data: readonly string[]): string[] =>
     block(`request "${name}"`, [...settings({ operation: 'update', path }), ...block('data =', data)])

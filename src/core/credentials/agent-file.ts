@@ -1,4 +1,7 @@
-/** `agent.json` in a role's credential folder: all that an agent needs to know of plenum.yaml. It holds no secret. */
+/**
+ * The format of `agent.json` in a role's credential folder. The file has the settings from plenum.yaml that the agent
+ * needs, and no secrets.
+ */
 import { z } from 'zod'
 import type { FolderVault } from '../../vault/service-folder.ts'
 import { parseRecord } from '../../base/json/record.ts'
@@ -7,7 +10,7 @@ export const AGENT_FILE = 'agent.json'
 
 export interface AgentFile extends FolderVault {
   readonly format: 1
-  /** Its name in Vault. */
+  /** The role's name in Vault. */
   readonly role: string
   readonly mount: string
   readonly port?: number | undefined
@@ -15,7 +18,7 @@ export interface AgentFile extends FolderVault {
   readonly refreshMs: number
   /** The name of a PEM file in the folder, with a client certificate and its key. */
   readonly certificate?: string | undefined
-  /** Default: AppRole, with the files of the folder. */
+  /** The settings for logging in with a platform token. Default: log in with the AppRole credentials in the folder. */
   readonly platform?: { readonly mount: string; readonly tokenFile: string } | undefined
 }
 
@@ -33,7 +36,7 @@ const FILE = z.object({
   platform: z.object({ mount: z.string(), tokenFile: z.string() }).optional(),
 })
 
-/** Undefined if the text is damaged or has another format. */
+/** Parses `agent.json`. Returns undefined if it is invalid or has a different format version. */
 export function parseAgentFile(text: string): AgentFile | undefined {
   return FILE.safeParse(parseRecord(text)).data
 }

@@ -1,4 +1,4 @@
-/** Writes `agent.json` into the credential folder of each role that only reads, where the environment has `agent`. */
+/** Writes `agent.json` into the credential folder of each read-only role, if the environment sets `agent`. */
 import { rmSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { AGENT_FILE, type AgentFile } from './agent-file.ts'

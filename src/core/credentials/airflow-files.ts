@@ -1,9 +1,9 @@
 /**
- * Writes the files that Airflow needs to read its secrets from Vault: its settings, which hold no secret, and the file
- * with the backend's keyword arguments that the settings point to. That one has mode 0600, because it holds
- * credentials.
+ * Writes the files that Airflow needs to read its secrets from Vault: a settings file without secrets, and a file with
+ * the backend's keyword arguments, which the settings point to. The second file contains credentials, so it has mode
+ * 0600.
  *
- * Every file that they name is in the role's folder, by the path that it has on Airflow's machines.
+ * The settings refer only to files in the role's folder, using the paths that those files have on Airflow's machines.
  */
 import { existsSync, lchownSync, rmSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -47,14 +47,14 @@ import { updateManagedFiles } from './managed-files.ts'
 import { deliverPageLogin, servesPage } from './page-login.ts'
 import { writePodFolder } from './pod-files.ts'
 
-/** Where Airflow finds its Vault. */
+/** The address and TLS settings that Airflow uses to connect to Vault. */
 export interface AirflowEndpoint
   extends Pick<Endpoint, 'address' | 'airflowAddress' | 'namespace' | 'caCertFile' | 'containers'> {
   readonly connection: Pick<
     Endpoint['connection'],
     'caCert' | 'clientCert' | 'clientKey' | 'otherAddresses' | 'skipVerify'
   >
-  /** The addresses of the cluster's nodes, if Vault was asked for them. */
+  /** The addresses of the cluster's nodes, if they were requested from Vault. */
   readonly nodes?: readonly string[]
 }
 
@@ -62,18 +62,21 @@ export function airflowCredentialFiles(hub: OpenHub, role: HubRole): CredentialF
   return hub.run.credentials(hub.environment, shortRoleName(role))
 }
 
-/** The parent of the roles' folders on Airflow's machines, if plenum.yaml names one. */
+/** Returns the folder that contains the roles' credential folders on Airflow's machines, if plenum.yaml sets one. */
 export function airflowCredentialsDir({ target }: OpenHub): string | undefined {
   return target.kind === 'remote' ? target.airflowCredentialsDir : undefined
 }
 
-/** The role's files by the paths at which Airflow finds them. */
+/** Returns the paths that the role's files have on Airflow's machines. */
 export function filesOnAirflow(hub: OpenHub, role: HubRole): CredentialFiles {
   const parent = airflowCredentialsDir(hub)
   return parent === undefined ? airflowCredentialFiles(hub, role) : credentialFiles(join(parent, shortRoleName(role)))
 }
 
-/** Whether the role's settings name files that only Airflow's machines have. The agent's settings name none. */
+/**
+ * Checks whether the role's settings refer to files that exist only on Airflow's machines. Settings that use the agent
+ * refer to no files.
+ */
 export function needsOtherMachine(hub: OpenHub, role: HubRole): boolean {
   const hasAgent = hub.target.agent?.ports[shortRoleName(role)] !== undefined
   return airflowCredentialsDir(hub) !== undefined && !hasAgent && !existsSync(filesOnAirflow(hub, role).kwargs)
@@ -83,7 +86,10 @@ export function caPathOnAirflow(hub: OpenHub, role: HubRole, endpoint: AirflowEn
   return settingsOptions(hub, role, endpoint).caCert
 }
 
-/** The file with a reader's settings. The role that reads for all teams also has it outside of its own folder. */
+/**
+ * Returns the path of a role's settings file. For the role that reads for all teams, this is the copy outside its
+ * credential folder.
+ */
 export function settingsFile(hub: OpenHub, role: HubRole): string {
   return role.purpose.kind === 'airflow'
     ? hub.run.airflowEnv(hub.environment)
@@ -97,15 +103,15 @@ export function airflowSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEn
     options.agentPort === undefined
       ? oneNodeWarnings(endpoint)
       : [
-          `Airflow reads at 127.0.0.1:${options.agentPort}: run \`plenum agent --role ${shortRoleName(role)}\` on each of its machines`,
+          `Airflow reads its secrets from the agent at 127.0.0.1:${options.agentPort}: run \`plenum agent --role ${shortRoleName(role)}\` on each Airflow machine`,
         ]
   const lost = lostOptionWarnings(Object.keys(hub.env.all()), hub.hub.airflow.options)
   return { settings, warnings: [...warnings, ...reach, ...lost] }
 }
 
 /**
- * The settings for an Airflow that runs in a container, and how to run that container. The folder with the credentials
- * is mounted at the same path as on Airflow's machine, so that every path in the settings is right in the container too.
+ * Returns the settings, user and mounts for running Airflow in a container. The credential folder is mounted at the
+ * same path as on Airflow's machine, so the paths in the settings are also valid in the container.
  */
 export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): ComposeService {
   const files = filesOnAirflow(hub, role)
@@ -114,7 +120,7 @@ export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
     return { settings: secretsSettings(options), user: undefined, mounts: [], host: undefined, sharesNetwork: true }
   const listens = listensForContainers(hub)
   const { caCert, clientCert, platform } = options
-  // Without a credential the folder is only needed for the certificates that Plenum has put there.
+  // A platform login has no credential files, so the folder is only needed if it contains certificates.
   const needsFolder = platform === undefined || caCert === files.authority || clientCert !== undefined
   return {
     settings: secretsSettings({ ...options, kwargsFile: listens ? files.containerKwargs : files.kwargs }),
@@ -123,7 +129,7 @@ export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
     mounts: [
       ...(needsFolder ? [files.folder] : []),
       ...(caCert === undefined || caCert === files.authority ? [] : [caCert]),
-      // The folder, because a fresh token is a new file in the old one's place.
+      // Mount the token's folder rather than the file, because a refreshed token replaces the file.
       ...(platform === undefined ? [] : [dirname(platform.tokenFile)]),
     ],
     host: listens ? HOST_OF_CONTAINERS : undefined,
@@ -131,7 +137,7 @@ export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
   }
 }
 
-/** The settings for an Airflow in a pod, and what that pod has to have. */
+/** Returns the settings for Airflow in a pod, and the files, service account and token that the pod needs. */
 export function podTemplate(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): Omit<PodTemplate, 'command'> {
   const login = lacksAudience(role.login)
     ? role.login && { ...role.login, tokenFile: `${POD_FILES.folder}/${POD_FILES.token}` }
@@ -139,7 +145,7 @@ export function podTemplate(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoi
   const options = settingsOptions(hub, login === undefined ? role : { ...role, login }, endpoint)
   const here = settingsOptions(hub, role, endpoint, airflowCredentialFiles(hub, role))
   const accounts = login && serviceAccountsOf(login).map(({ name }) => name)
-  // A JWT whose subject is no service account comes from another issuer than the cluster.
+  // If the JWT's subject is not a service account, the token is not issued by the Kubernetes cluster.
   const isProjected = login !== undefined && login.tokenFile !== KUBERNETES_TOKEN && (accounts?.length ?? 0) > 0
   return {
     role: role.name,
@@ -159,7 +165,10 @@ export function podTemplate(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoi
   }
 }
 
-/** The token that every pod has is for the cluster's API, so a role with another audience refuses it. */
+/**
+ * Checks whether the role requires an audience but uses the pod's default token. That token is issued for the
+ * Kubernetes API, so the role would reject it.
+ */
 export function lacksAudience(login: HubRole['login']): boolean {
   return login?.audience !== undefined && login.tokenFile === KUBERNETES_TOKEN
 }
@@ -168,7 +177,7 @@ function listensForContainers({ target }: OpenHub): boolean {
   return target.kind === 'embedded' && (target.listen !== undefined || target.containers === true)
 }
 
-/** Writes Airflow's keyword arguments with the address for containers. */
+/** Writes Airflow's keyword arguments with the Vault address that containers use. */
 function writeContainerFiles(
   hub: OpenHub,
   role: HubRole,
@@ -181,7 +190,7 @@ function writeContainerFiles(
   writePrivateFile(files.containerKwargs, kwargs.reveal())
 }
 
-/** Writes the folder that the containers of an adopted project mount, or removes it where the hub has none. */
+/** Writes the folder that an adopted project's containers mount, or removes it if the hub does not use containers. */
 function writeMountedFiles(
   hub: OpenHub,
   role: HubRole,
@@ -193,19 +202,20 @@ function writeMountedFiles(
     return rmSync(files.mounted, { recursive: true, force: true })
   const options = { ...settingsOptions(hub, role, endpoint, files), ...credentials }
   if (hub.target.kind === 'remote') return writeContainerFolder(files.mounted, options)
-  // A server that was started for one command does not listen for containers. `plenum up` writes the files then.
+  // A server started for a single command does not listen for containers. In that case `plenum up` writes the files
+  // later.
   if (endpoint.containers !== undefined)
     writeContainerFolder(files.mounted, { ...options, address: endpoint.containers.address, caCert: files.authority })
 }
 
-/** The settings for containers that mount the folder of `core/runtime/container-folder.ts`. */
+/** Returns the settings for containers that mount the folder described in `core/runtime/container-folder.ts`. */
 export function mountedSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): AirflowSettings {
   return secretsSettings({ ...settingsOptions(hub, role, endpoint), kwargsFile: `${MOUNTED.target}/${MOUNTED.kwargs}` })
 }
 
 /**
- * Warns about environment variables such as `AIRFLOW__CORE__FERNET_KEY_SECRET`: they make Airflow look for that option
- * in its secrets backend, where it finds nothing unless plenum.yaml declares the option. Pure.
+ * Returns warnings for environment variables such as `AIRFLOW__CORE__FERNET_KEY_SECRET`. Such a variable makes Airflow
+ * look up the option in its secrets backend, which fails unless plenum.yaml declares the option. Pure.
  */
 export function lostOptionWarnings(names: readonly string[], declared: ReadonlyMap<string, string>): string[] {
   return names.flatMap((name) => {
@@ -213,19 +223,22 @@ export function lostOptionWarnings(names: readonly string[], declared: ReadonlyM
     const indirect = indirectOption(`${section}.${key}`.toLowerCase())
     if (indirect?.from !== 'backend' || declared.has(indirect.option)) return []
     return [
-      `${name} is set, and with these settings Airflow finds nothing there: name the secret that has ${indirect.option} below airflow.options of plenum.yaml`,
+      `${name} is set, but Airflow will not find that secret with these settings: add ${indirect.option} and its secret under airflow.options in plenum.yaml`,
     ]
   })
 }
 
-/** The keyword arguments that were written last. Empty if there is no such file. */
+/** Reads the role's keyword arguments file. Returns an empty object if the file does not exist. */
 export function writtenKwargs(hub: OpenHub, role: HubRole): Sensitive<Readonly<Record<string, Json>>> {
   const { kwargs } = airflowCredentialFiles(hub, role)
   if (!existsSync(kwargs)) return sensitive({})
   return sensitive(JSON.parse(readStoredFile(kwargs, MAX_RECORD_SIZE).toString()) as Readonly<Record<string, Json>>)
 }
 
-/** The same for a Python on this machine, which may not have the folder at the path that it has on Airflow's. */
+/**
+ * Returns `writtenKwargs` with the certificate paths rewritten for this machine, where the folder may have a different
+ * path than on Airflow's machines.
+ */
 export function kwargsOnThisMachine(hub: OpenHub, role: HubRole): ReturnType<typeof writtenKwargs> {
   const [here, there] = [airflowCredentialFiles(hub, role), filesOnAirflow(hub, role)]
   return writtenKwargs(hub, role).map((kwargs) => ({
@@ -235,14 +248,17 @@ export function kwargsOnThisMachine(hub: OpenHub, role: HubRole): ReturnType<typ
   }))
 }
 
-/** The settings of a role with a platform login, with the address and the certificates that this machine uses. */
+/** Returns the settings of a role with a platform login, using this machine's Vault address and certificates. */
 export function settingsOnThisMachine(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): AirflowSettings {
   const here = { ...endpoint, airflowAddress: endpoint.address }
   const options = settingsOptions(hub, role, here, airflowCredentialFiles(hub, role))
   return secretsSettings({ ...options, caCert: endpoint.caCertFile ?? options.caCert, agentPort: undefined })
 }
 
-/** The keyword arguments that Airflow has with these settings: their own, or else those of the file. */
+/**
+ * Returns the keyword arguments that Airflow gets from these settings: the inline value if present, otherwise the
+ * contents of the file.
+ */
 export function expectedKwargs(
   hub: OpenHub,
   role: HubRole,
@@ -253,21 +269,21 @@ export function expectedKwargs(
 }
 
 /**
- * Warns if Airflow gets the address of only one node of a cluster. Whoever sets `airflow_address` chose it on purpose
- * and gets no warning.
+ * Returns a warning if Airflow gets the address of only one node of a cluster. An explicit `airflow_address` is assumed
+ * to be deliberate and gets no warning.
  */
 function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: AirflowEndpoint): string[] {
   const hasOthers = (connection.otherAddresses ?? []).length > 0
   if (airflowAddress !== undefined || !(hasOthers || (nodes.length > 1 && nodes.includes(address)))) return []
   return [
-    `Airflow is given ${address}, the address of one node: when that node is down, no task gets its secrets. Put a name or a load balancer in front of all nodes, and write it as airflow_address in plenum.yaml`,
+    `Airflow connects to a single node, ${address}, so tasks cannot read secrets while that node is down. Put a DNS name or a load balancer in front of all nodes, and set it as airflow_address in plenum.yaml`,
   ]
 }
 
 /**
- * Writes all these files and returns the settings. Without `credentials` Airflow logs in with the identity that its
- * platform gives it. An Airflow that was started with the settings for AppRole still reads the kwargs file, and so moves
- * to the new login by itself.
+ * Writes all of the role's files for Airflow and returns the settings. Without `credentials`, Airflow logs in with its
+ * platform identity. An Airflow that was started with AppRole settings still reads the kwargs file, so it switches to
+ * the new login automatically.
  */
 export function writeAirflowFiles(
   hub: OpenHub,
@@ -302,7 +318,9 @@ export function writeAirflowFiles(
   return settings
 }
 
-/** Returns whether there is one. */
+/**
+ * Writes the client certificate and its key to the role's folder. Returns false if no client certificate is configured.
+ */
 export function writeClientCertificate(files: CredentialFiles, { connection }: AirflowEndpoint): boolean {
   const { clientCert, clientKey } = connection
   if (clientCert === undefined || clientKey === undefined) return false
@@ -310,7 +328,10 @@ export function writeClientCertificate(files: CredentialFiles, { connection }: A
   return true
 }
 
-/** Where root has given the folder to the user of Airflow's containers, what Airflow reads in it is that user's too. */
+/**
+ * When running as root, sets the owner of Airflow's files to the owner of the folder, which may be the user of
+ * Airflow's containers.
+ */
 function giveToOwner({ folder, settings, kwargs, containerKwargs, authority, certificate }: CredentialFiles): void {
   const { uid, gid } = statSync(folder)
   if (process.getuid?.() !== 0 || uid === 0) return
@@ -319,8 +340,9 @@ function giveToOwner({ folder, settings, kwargs, containerKwargs, authority, cer
 }
 
 /**
- * Unless plenum.yaml says where the folders go, the settings name `ca_cert` itself in two cases, because Airflow's machines
- * may have the CA there and nowhere else: it is declared outside of the hub's folder, or an older release wrote them so.
+ * Checks whether the settings should point to the original `ca_cert` file instead of the copy in the role's folder.
+ * Airflow's machines may have only the original if it is outside the hub's folder, or if an older release wrote that
+ * path into the settings. Always false if plenum.yaml sets the location of the credential folders.
  */
 function namesCaInPlace(hub: OpenHub, role: HubRole, caCertFile: string | undefined): boolean {
   const { kwargs } = airflowCredentialFiles(hub, role)

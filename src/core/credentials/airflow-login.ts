@@ -1,9 +1,9 @@
 /**
- * Gives an Airflow on this machine its secrets backend for the length of one command. It logs in with Airflow's role if
- * this machine has the role's credentials, and otherwise with the user's own login.
+ * Configures the secrets backend of a local Airflow for the duration of one command. Airflow logs in with its own role
+ * if this machine has the role's credentials, and otherwise with the user's login.
  *
- * Invariants: Vault has accepted the login before Airflow gets it, and a role that Vault refuses is never replaced by the
- * user's login. The credential is in a private folder, which is removed afterwards.
+ * Invariants: the login is tested against Vault before Airflow gets it, and if Vault rejects the role, there is no
+ * fallback to the user's login. The credentials are written to a private folder, which is removed afterwards.
  */
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -44,34 +44,39 @@ import { writeCaCopy } from './ca-copies.ts'
 import { writePageLogin } from './page-login.ts'
 
 export interface AirflowLoginOptions {
-  /** Must listen at its address, unlike a store that was opened for a read-only check. */
+  /** The server must be listening at this endpoint. An embedded store that was opened for a read-only check is not. */
   readonly endpoint: Endpoint
-  /** With `teams: apart`, the team whose entries Airflow reads. Default: the shared entries alone. */
+  /** With `teams: apart`, the team whose entries Airflow reads. Default: only the shared entries. */
   readonly project?: string | undefined
-  /** The versions that the settings must suit. Default: those in plenum.yaml. */
+  /** The Airflow and provider versions to generate the settings for. Default: the versions in plenum.yaml. */
   readonly installed?: InstalledAirflow | undefined
-  /** The user's own login. Default: that of `connect`. */
+  /** The user's own login. Default: the login that `connect` uses. */
   readonly tokens?: TokenProvider | undefined
   readonly signal: AbortSignal
 }
 
 export interface AirflowLogin {
-  /** The hub's environment variables, with Airflow's settings in place of any other backend and without Vault logins. */
+  /**
+   * The hub's environment variables without Vault logins, and with these settings replacing any other secrets backend.
+   */
   readonly env: NodeJS.ProcessEnv
   readonly settings: AirflowSettings
   /** The role whose folders Airflow reads. */
   readonly role: HubRole
-  /** Set if Airflow has the user's own token instead of the role. */
+  /** Set if Airflow uses the user's token instead of logging in with the role. */
   readonly own: OwnLogin | undefined
 }
 
 export interface OwnLogin {
   readonly identity: Identity
-  /** Gives Airflow the token that the user's login has now. @throws {CommandError | VaultError} */
+  /** Writes the user's current token to the file that Airflow reads. @throws {CommandError | VaultError} */
   refresh(): Promise<Identity>
 }
 
-/** @throws {CommandError | VaultError} if there is no login, or Vault refuses it. */
+/**
+ * Runs `work` with temporary Airflow settings.
+ * @throws {CommandError | VaultError} if there is no login, or Vault rejects it.
+ */
 export async function withAirflowSettings<T>(
   hub: OpenHub,
   options: AirflowLoginOptions,
@@ -91,7 +96,7 @@ export async function withAirflowSettings<T>(
     const local = withReadableFolders(hub, {
       ...settingsOptions(hub, role, { ...endpoint, airflowAddress: undefined }, files),
       caCert: endpoint.connection.caCert === undefined ? undefined : files.authority,
-      // An unsupported version is passed on, and the settings refuse it.
+      // An unsupported version is passed through, so that generating the settings reports the error.
       airflowVersion: supportedRelease(airflow, 'airflow') ?? airflow,
       providerVersion: supportedRelease(provider, 'provider') ?? provider,
       agentPort: undefined,
@@ -109,7 +114,10 @@ export async function withAirflowSettings<T>(
   }
 }
 
-/** A provider before 4.8 reads only the team's own folder, which lacks what a hub for 4.8 shares with all teams. */
+/**
+ * Limits the paths to the team's own folder for providers before 4.8, which can read only one folder. Throws if entries
+ * are shared with all teams, because a hub for 4.8 stores them outside that folder.
+ */
 function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): SettingsOptions {
   const { connectionsPath, variablesPath, providerVersion } = options
   const [[connections = '', shared], [variables = '']] = [[connectionsPath].flat(), [variablesPath].flat()]
@@ -118,9 +126,9 @@ function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): Settin
     return { ...options, connectionsPath: connections, variablesPath: variables }
   throw new CommandError(
     'airflow-provider-old',
-    `provider ${providerVersion} cannot read the entries that are shared with all teams, which are stored for provider ${hub.airflow.provider}`,
+    `provider ${providerVersion} cannot read entries shared with all teams, because they are stored in the layout for provider ${hub.airflow.provider}`,
     {
-      hint: `use provider ${hub.airflow.provider} here, or have the operator set  airflow.provider: "${providerVersion}"  in plenum.yaml and apply it`,
+      hint: `use provider ${hub.airflow.provider} on this machine, or ask the hub's operator to set \`airflow.provider: "${providerVersion}"\` in plenum.yaml and apply it`,
     },
   )
 }
@@ -163,23 +171,28 @@ async function asUser(
     })
   }
   const identity = await refresh()
-  // A person's Airflow has its own database and keys, and could not read those of the hub's Airflow.
+  // A user's local Airflow has its own database and keys, so it does not read the hub's Airflow options from Vault.
   const personal = { ...local, platform: undefined, options: [], configPath: undefined }
   return { settings: settingsWith(tokenKwargsText(personal, tokenFile), personal), own: { identity, refresh } }
 }
 
-/** An Airflow that cannot read its keyword arguments from a file gets them in its environment. */
+/**
+ * Writes the keyword arguments to a file and returns the settings. If this Airflow version cannot read them from a
+ * file, they are inlined in the settings instead.
+ */
 function settingsWith(kwargs: string, options: SettingsOptions): AirflowSettings {
   const settings = secretsSettings(options)
   if (!readsKwargsCommand(options.airflowVersion))
     return withInlineKwargs({ ...settings, warnings: [] }, JSON.parse(kwargs) as Record<string, Json>)
   writePrivateFile(options.kwargsFile, kwargs)
-  // These are the same at each start; `up` and `verify` print them.
+  // Omit the version warnings, which would repeat on every run. `up` and `verify` print them.
   const advice = versionWarnings(options.airflowVersion, options.providerVersion)
   return { ...settings, warnings: settings.warnings.filter((warning) => !advice.includes(warning)) }
 }
 
-/** Also removes the folders of commands that were killed. */
+/**
+ * Creates a private folder for this command's credentials, and removes the folders left by commands that were killed.
+ */
 function makeLoginFolder({ config }: OpenHub): string {
   const parent = join(config.path, 'runs')
   for (const name of existsSync(parent) ? readdirSync(parent) : [])

@@ -1,6 +1,6 @@
 /**
- * Lets a team's pipeline verify its project. It has no files with the credentials of the team's workers and services,
- * so it asks Vault for secret-ids that end after a minute. They stay in memory.
+ * Lets a team's pipeline verify its project. The pipeline does not have the credential files of the team's workers and
+ * services, so it requests secret IDs that expire after a minute. They are never written to disk.
  */
 import { BORROWED_FOR, type HubAccess, type HubRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
 import { generateSecretId, readRoleId, type VaultClient } from '../../vault/index.ts'
@@ -17,7 +17,11 @@ interface Borrowing {
   readonly signal: AbortSignal
 }
 
-/** Empty unless teams are apart and one project is verified. @throws {CommandError | VaultError} */
+/**
+ * Requests short-lived credentials for the project's roles that have none on this machine. Returns an empty map unless
+ * the hub has `teams: apart` and a single project is being verified.
+ * @throws {CommandError | VaultError}
+ */
 export async function borrowCredentials(
   hub: OpenHub,
   { access, endpoint, project, signal }: Borrowing,
@@ -37,7 +41,10 @@ export async function borrowCredentials(
   })
 }
 
-/** Undefined when Vault has no such role. @throws {VaultError} */
+/**
+ * Requests short-lived credentials for one role. Returns undefined if the role does not exist in Vault.
+ * @throws {VaultError}
+ */
 export async function borrowOne(
   client: VaultClient,
   access: HubAccess,

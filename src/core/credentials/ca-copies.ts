@@ -1,7 +1,8 @@
 /**
- * Keeps the copy of Vault's CA certificates that each role's folder has, so that the folder is all that a machine needs.
+ * Maintains a copy of Vault's CA certificates in each role's folder, so that a client machine needs only that folder.
  *
- * Invariant: Plenum itself never trusts a copy in place of `ca_cert`. A copy may still have a CA that was replaced.
+ * Invariant: Plenum itself never trusts a copy instead of `ca_cert`, because a copy may still contain a CA that was
+ * replaced.
  */
 import { existsSync, lchownSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,7 +13,9 @@ import { type CredentialFiles, credentialFiles } from '../runtime/credential-fil
 import type { Endpoint } from '../runtime/endpoint.ts'
 import { runPath } from '../runtime/run-folder.ts'
 
-/** Some CA files also hold the CA's key, which no role may get. */
+/**
+ * Removes private keys from a PEM string. Some CA files also contain the CA's key, which must not be given to any role.
+ */
 function withoutKeys(pem: string): string {
   return pem.replaceAll(/-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?-----END [A-Z ]*PRIVATE KEY-----\r?\n?/g, '')
 }
@@ -24,8 +27,8 @@ export function writeCaCopy({ folder, authority }: CredentialFiles, pem: string 
 }
 
 /**
- * Adds `next` to each copy that has `previous`, so that its holder works while the nodes change from one CA to the other.
- * `writeCaCopy` later leaves the new one alone. Returns the roles whose folders changed.
+ * Adds the CA `next` to each copy that contains `previous`, so that clients keep working while the nodes switch CAs. A
+ * later `writeCaCopy` leaves only the new CA in the file. Returns the roles whose folders changed.
  */
 export function addCaToCopies(hubFolder: string, environment: string, previous: string, next: string): string[] {
   const parent = join(runPath(hubFolder), 'credentials', environment)
@@ -39,14 +42,17 @@ export function addCaToCopies(hubFolder: string, environment: string, previous: 
     for (const { file, text } of outdated) {
       const { mode, uid, gid } = statSync(file)
       writePrivateFile(file, `${next.trimEnd()}\n${text}`, mode & 0o777)
-      // Root may have given the folder to the user of a container.
+      // Preserve the owner, because root may have changed it to a container's user.
       if (process.getuid?.() === 0) lchownSync(file, uid, gid)
     }
     return outdated.length > 0
   })
 }
 
-/** Whether the holder of this folder would refuse the certificate that Plenum accepts. It sends no request. */
+/**
+ * Checks whether a client that uses this folder's CA copy would reject the server certificate that Plenum accepts. Only
+ * TLS handshakes are performed.
+ */
 export async function isCaCopyOutdated({ authority }: CredentialFiles, { connection }: Endpoint): Promise<boolean> {
   const { caCert, address, otherAddresses = [] } = connection
   if (caCert === undefined || !existsSync(authority)) return false

@@ -1,4 +1,4 @@
-/** The certificates of an environment that lie in files: those that plenum.yaml names, and those of its cluster's folder. */
+/** Reads an environment's certificate files: those listed in plenum.yaml and those in the cluster's folder. */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
 import { readClusterFolder, readIfThere } from '../cluster/folder.ts'
@@ -14,13 +14,13 @@ export interface CertificateFile {
   readonly isOfNode: boolean
 }
 
-/** @throws {CommandError} */
+/** Returns the CA, client and node certificates with their validity periods. @throws {CommandError} */
 export function certificateFiles({ hub, target, environment }: OpenHub): CertificateFile[] {
   if (target.kind === 'embedded') return []
   const cluster = readClusterFolder({ hub: hub.file, environment })
   return [
     ...[...new Set([target.caCert, cluster?.caFile])].flatMap((file) =>
-      // A bundle keeps an old authority beside its successor.
+      // A bundle may contain an old CA next to its successor, so use the one that expires last.
       read('authority', file)
         .toSorted((a, b) => b.expiresAt - a.expiresAt)
         .slice(0, 1),
@@ -39,7 +39,7 @@ function read(owner: string, file: string | undefined, isOfNode = false): Certif
       return { owner, file, createdAt: Date.parse(validFrom), expiresAt: Date.parse(validTo), isOfNode }
     })
   } catch (cause) {
-    const message = `${shown(file)} has a certificate that cannot be read`
+    const message = `${shown(file)} contains an invalid certificate`
     throw new CommandError('cluster-certificate-unusable', message, { hint: 'replace the file', cause })
   }
 }

@@ -1,8 +1,8 @@
 /**
- * Issues the credentials of each AppRole role and writes them to files. The role-id comes from Vault; a new secret-id
- * is made only if the one in the file is unknown to Vault, has expired or is about to expire.
+ * Issues the credentials of each AppRole role and writes them to files. The role ID is read from Vault. A new secret ID
+ * is generated only if the stored one is unknown to Vault, has expired or is about to expire.
  *
- * A replaced secret-id is not destroyed here, because running readers keep theirs. See features/credentials/retire.ts.
+ * A replaced secret ID is not destroyed here, because running clients still use it. See features/credentials/retire.ts.
  */
 import { randomBytes } from 'node:crypto'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -29,21 +29,21 @@ import { type Endpoint, isDeclared } from '../runtime/endpoint.ts'
 import { readClusterId } from '../../vault/cluster-id.ts'
 import { pendingOfRole } from './pending-revocations.ts'
 
-/** The key in a secret-id's metadata that tells it from the role's others in an audit log. */
+/** The metadata key that distinguishes a role's secret IDs from each other in an audit log. */
 export const SERIAL = 'serial'
 
-/** Commands warn of what ends within this time. */
+/** Commands warn about credentials and certificates that expire within this time. */
 export const SOON_MS: number = 14 * 86_400_000
 
 /**
- * A secret-id in the last fifth of its lifetime is replaced early, because nobody may run Plenum again before it
- * expires.
+ * A secret ID is replaced early when only this fraction of its lifetime remains, because Plenum might not run again
+ * before it expires.
  */
 const LAST_PART = 0.2
 
 /**
- * Whether a secret-id can be kept. One that ends within `due` cannot, once half of its life is over: else a short-lived
- * one would be replaced at every run. Pure.
+ * Checks whether a secret ID can stay in use. A secret ID that expires within `due` ms must be replaced, but only after
+ * half of its lifetime, so that short-lived secret IDs are not replaced on every run. Pure.
  */
 export function stillServes(info: SecretIdInfo | undefined, now: number, due = 0): boolean {
   if (info === undefined) return false
@@ -54,7 +54,7 @@ export function stillServes(info: SecretIdInfo | undefined, now: number, due = 0
 }
 
 export interface IssuedCredentials {
-  /** Short role names. */
+  /** The short names of the roles that got a new secret ID. */
   readonly issued: readonly string[]
   readonly kept: readonly string[]
 }
@@ -64,13 +64,16 @@ export interface IssueOptions {
   readonly hub: OpenHub
   readonly access: HubAccess
   readonly endpoint: Endpoint
-  /** From `issuerId`. */
+  /** The result of `issuerId`. */
   readonly clusterId: string | undefined
   readonly now: number
   readonly signal?: AbortSignal
 }
 
-/** The cluster ID to record with credentials. The embedded server needs none: `server.json` has its ID. */
+/**
+ * Returns the cluster ID to record with credentials. Returns undefined for the embedded server, whose ID is in
+ * `server.json`.
+ */
 export async function issuerId({ kind, connection }: Endpoint): Promise<string | undefined> {
   return kind === 'embedded' ? undefined : readClusterId(connection)
 }
@@ -90,7 +93,7 @@ export async function issueCredentials(options: IssueOptions): Promise<IssuedCre
   return { issued: names(true), kept: names(false) }
 }
 
-/** Without its role in Vault, a reader must not get the settings that make it log in there. */
+/** Throws if the role does not exist in Vault, so that no client gets settings for a login that would fail. */
 async function requireRole(role: HubRole, { client, signal }: IssueOptions): Promise<void> {
   const { mount, name } = placeOfRole(role)
   const found = await readRole(client, mount, name, signal).catch((error: unknown) => {
@@ -98,14 +101,17 @@ async function requireRole(role: HubRole, { client, signal }: IssueOptions): Pro
     if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
     throw error
   })
-  if (found === undefined) throw roleMissing(role, `\`plenum plan\` says what auth/${mount} lacks`)
+  if (found === undefined) throw roleMissing(role, `run \`plenum plan\` to see what is missing in auth/${mount}`)
 }
 
 function roleMissing({ name }: Pick<HubRole, 'name'>, hint: string): CommandError {
-  return new CommandError('role-missing', `Vault has no role ${name}`, { hint })
+  return new CommandError('role-missing', `role ${name} not found in Vault`, { hint })
 }
 
-/** Returns true if a new secret-id was made. `unwanted` is the accessor of one to replace although it still serves. */
+/**
+ * Ensures that a role has valid credentials, and returns true if a new secret ID was generated. `unwanted` is the
+ * accessor of a secret ID to replace even if it is still valid.
+ */
 export async function issueOne(
   role: Pick<HubRole, 'name'>,
   files: CredentialFiles,
@@ -114,10 +120,11 @@ export async function issueOne(
 ): Promise<boolean> {
   const mount = AUTH_MOUNT
   const roleId = await readRoleId(client, mount, role.name, signal)
-  if (roleId === undefined) throw roleMissing(role, '`plenum apply` makes it')
+  if (roleId === undefined) throw roleMissing(role, 'run `plenum apply` to create the role')
   writeCaCopy(files, endpoint.connection.caCert)
   const stored = readCredentials(files)
-  // The lookup sends the secret ID. A server at an undeclared address gets it only if it knows the matching role ID.
+  // The lookup sends the secret ID to the server. If the server's address is not in plenum.yaml, it is sent only if the
+  // server returned the matching role ID.
   const held = stored?.roleId === roleId || isDeclared(hub, endpoint) ? stored : undefined
   const info = held === undefined ? undefined : await lookupSecretId(client, mount, role.name, held.secretId, signal)
   if (held !== undefined && stillServes(info, now) && info?.accessor !== unwanted) {
@@ -128,14 +135,14 @@ export async function issueOne(
   if (await isRoleRevoked(client, role.name, signal)) return false
   if (await pendingOfRole({ hub: hub.hub, target: hub.target, client, signal }, role.name)) return false
   const issuer = await issuerMetadata(hub.hub, client, signal)
-  // Trying again is safe: nobody knows a secret-id whose answer was lost, and it expires.
+  // Retrying is safe: if a response is lost, no one knows that secret ID, and it expires.
   const { secretId, ttlSeconds } = await againAfterLostAnswer(() =>
     generateSecretId(client, mount, role.name, {
       metadata: { hub: hub.hub.name, [ISSUED_BY]: 'plenum', [SERIAL]: randomBytes(4).toString('hex'), ...issuer },
       ...(signal === undefined ? {} : { signal }),
     }),
   )
-  // The record comes first, so that no crash makes Plenum forget the old one.
+  // Record the old secret ID before overwriting it, so that Plenum still tracks it after a crash.
   if (info !== undefined) {
     const { accessor, expiresAt } = info
     changeRecord(files, ({ replaced }) => ({

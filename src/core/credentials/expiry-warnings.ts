@@ -1,6 +1,6 @@
 /**
- * Warns of what ends within two weeks, for `plan`, `up` and `verify`. It reads files alone: it needs no token, asks
- * Vault nothing, and never fails the command.
+ * Warns about credentials and certificates that expire within two weeks. Used by `plan`, `up` and `verify`. It only
+ * reads files, so it needs no token and sends no requests. It never fails the command.
  */
 import { type HubAccess, shortRoleName, TIMER } from '../../hub/index.ts'
 import { SOON_MS } from './credentials.ts'
@@ -20,31 +20,36 @@ export async function warnOfEndings(
   const check = (what: string, end: number | undefined, hint: string): void => {
     if (end === undefined || end > now + SOON_MS) return
     const day = new Date(end).toISOString().slice(0, 10)
-    warn(observer, `${what} ${end > now ? 'ends' : 'ended'} on ${day}`, hint, 'credentials-ending')
+    warn(observer, `${what} ${end > now ? 'expires' : 'expired'} on ${day}`, hint, 'credentials-ending')
   }
   const renew = 'run `plenum credentials renew`'
   warnOfManagedChanges(hub, observer)
   try {
     if (storeId !== undefined)
-      check('the secret-id of operator', readRecord(hub.config.operator(storeId)).expiresAt, renew)
-    // No other role's secret-ids expire.
+      check('the secret ID of the `operator` role', readRecord(hub.config.operator(storeId)).expiresAt, renew)
+    // Apart from the `renew` timer, only pipelines have secret IDs that expire.
     const pipelines = access.roles
       .filter(({ purpose, login }) => login === undefined && ['ci', 'team-ci'].includes(purpose.kind))
       .map(shortRoleName)
     for (const role of [...pipelines, TIMER.renew]) {
       const { expiresAt, replaced } = readRecord(hub.run.credentials(hub.environment, role))
-      check(`the secret-id of ${role}`, expiresAt, renew)
-      // The timer takes its new one by itself.
+      check(`the secret ID of role ${role}`, expiresAt, renew)
+      // The timer picks up its new secret ID automatically.
       if (role === TIMER.renew) continue
-      const hint = `bring the new one to the pipeline, then run \`plenum credentials retire ${role}\``
-      for (const { expiresAt: end = 0 } of replaced) if (end > now) check(`the old secret-id of ${role}`, end, hint)
+      const hint = `update the pipeline with the new secret ID, then run \`plenum credentials retire ${role}\``
+      for (const { expiresAt: end = 0 } of replaced)
+        if (end > now) check(`the old secret ID of role ${role}`, end, hint)
     }
     if (hub.target.kind === 'embedded' || !hub.target.address.startsWith('https:')) return
     const { certificateFiles } = await import('./certificates.ts')
     for (const { file, expiresAt, isOfNode } of certificateFiles(hub))
-      check(`the certificate ${shown(file)}`, expiresAt, isOfNode ? 'run `plenum cluster renew`' : 'replace it')
+      check(
+        `the certificate ${shown(file)}`,
+        expiresAt,
+        isOfNode ? 'run `plenum cluster renew`' : 'replace the certificate',
+      )
   } catch (error) {
     for (const { message, hint, code } of describeFailure(error).problems)
-      warn(observer, `it is not known whether credentials end soon: ${message}`, hint, code)
+      warn(observer, `could not check for expiring credentials: ${message}`, hint, code)
   }
 }

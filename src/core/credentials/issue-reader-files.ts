@@ -1,6 +1,6 @@
 /**
- * Writes what the readers of a hub's secrets need on this machine: the credentials of every role that needs some,
- * and Airflow's settings.
+ * Writes the files that the hub's clients need on this machine: Airflow's settings, and credentials for every role that
+ * needs them.
  */
 import { existsSync } from 'node:fs'
 import type { AirflowSettings } from '../../airflow/index.ts'

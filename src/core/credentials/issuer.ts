@@ -1,6 +1,7 @@
 /**
- * Who issued a secret ID, and on which machine. Both are stored in its metadata, which Vault copies into every token and
- * writes to the audit log in plaintext. The issuer writes them, so they are a record and no proof.
+ * Records who issued a secret ID, and on which machine. Both are stored in the secret ID's metadata, which Vault copies
+ * into every token and writes to the audit log in plaintext. The issuer supplies these values, so they are
+ * informational and could be forged.
  */
 import { hostname } from 'node:os'
 import { visible } from '../../base/sensitive/index.ts'
@@ -8,7 +9,7 @@ import { type Hub, namePrefix } from '../../hub/index.ts'
 import { lookupSelf, type TokenInfo, type VaultClient } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/index.ts'
 
-/** Each is undefined if it was not recorded. */
+/** A field is undefined if it was not recorded. */
 export interface Issuer {
   /** `person:ada`, `role:renew`, or `token:` and the token's display name. */
   readonly issuer: string | undefined
@@ -18,7 +19,10 @@ export interface Issuer {
 
 const MAX_LENGTH = 128
 
-/** The keys are not `username` or `role`, by which readers of the audit log tell who made a request. */
+/**
+ * Returns the issuer metadata for a new secret ID. It avoids the keys `username` and `role`, which identify the
+ * requester in the audit log.
+ */
 export async function issuerMetadata(
   hub: Hub,
   client: VaultClient,
@@ -26,7 +30,7 @@ export async function issuerMetadata(
 ): Promise<Record<string, string>> {
   const token = await unlessDenied(() => lookupSelf(client, signal))
   const record = { issuer: token === 'hidden' ? '' : labelOf(hub, token), machine: hostname() }
-  // Vault refuses an empty value.
+  // Vault rejects empty metadata values.
   return Object.fromEntries(
     Object.entries(record).flatMap(([key, value]) => (value === '' ? [] : [[key, value.slice(0, MAX_LENGTH)]])),
   )

@@ -1,4 +1,6 @@
-/** Whether the hub's AppRole method locks roles after failed logins, and the command that unlocks one. */
+/**
+ * Checks whether the hub's AppRole method locks roles after failed logins, and builds the command that unlocks a role.
+ */
 import { shellQuote } from '../../airflow/index.ts'
 import { AUTH_MOUNT } from '../../hub/index.ts'
 import { readAuthMounts, type VaultClient } from '../../vault/index.ts'
@@ -6,11 +8,14 @@ import { unlessDenied } from '../apply/index.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 
 export interface Lockout {
-  /** Of the auth method. Undefined if this token may not read it; then the lockout may also be off. */
+  /**
+   * The auth method's accessor. Undefined if this token may not read it, in which case lockout may or may not be
+   * enabled.
+   */
   readonly accessor: string | undefined
 }
 
-/** Undefined if lockout is known to be off, or there is no such method. */
+/** Returns undefined if lockout is known to be disabled or the auth method does not exist. */
 export async function readLockout(
   { kind }: Pick<Endpoint, 'kind'>,
   client: VaultClient,
@@ -23,11 +28,14 @@ export async function readLockout(
   return method === undefined || method.isLockoutDisabled === true ? undefined : { accessor: method.accessor }
 }
 
-/** For an administrator's shell. The command looks the role ID up: whoever reads it in a log could lock the role. */
+/**
+ * Returns the shell command with which an administrator unlocks a role. The command looks up the role ID instead of
+ * including it, because anyone who saw the role ID in a log could lock the role.
+ */
 export function unlockCommand({ namespace }: Pick<Endpoint, 'namespace'>, { accessor }: Lockout, role: string): string {
   const scope = namespace === undefined ? '' : ` -namespace=${shellQuote(namespace)}`
-  const lookUp = (field: string, path: string): string => `$(vault read${scope} -field=${field} ${path})`
-  const method = accessor === undefined ? lookUp('accessor', `sys/auth/${AUTH_MOUNT}`) : shellQuote(accessor)
-  const alias = lookUp('role_id', `auth/${AUTH_MOUNT}/role/${role}/role-id`)
+  const lookup = (field: string, path: string): string => `$(vault read${scope} -field=${field} ${path})`
+  const method = accessor === undefined ? lookup('accessor', `sys/auth/${AUTH_MOUNT}`) : shellQuote(accessor)
+  const alias = lookup('role_id', `auth/${AUTH_MOUNT}/role/${role}/role-id`)
   return `vault write${scope} -f sys/locked-users/${method}/unlock/${alias}`
 }

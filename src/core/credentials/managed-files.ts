@@ -1,7 +1,7 @@
 /**
- * Keeps the files that a managed service's settings are loaded from. `plenum airflow config` creates them, and from then
- * on they follow each renewal. Plenum cannot see a service, so a file that changed is marked until that command has
- * printed again how to load it.
+ * Maintains the files from which a managed Airflow service's settings are loaded. `plenum airflow config` creates them,
+ * and each credential renewal updates them. Plenum cannot inspect the service, so changed files stay flagged until that
+ * command prints the instructions for loading them again.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -22,17 +22,17 @@ import { callFor, type OpenHub } from '../runtime/open-hub.ts'
 
 export interface ManagedFiles {
   readonly folder: string
-  /** It holds the secret ID. */
+  /** The path of the settings file, which contains the secret ID. */
   readonly settings: string
   readonly ca: string
-  /** Exists while the service is likely to have older settings. */
+  /** The path of a marker file that exists while the service probably has outdated settings. */
   readonly mark: string
 }
 
 export interface ManagedContent {
   readonly options: SettingsOptions
   readonly credentials: Credentials
-  /** PEM. Undefined if Vault's certificate comes from a public CA. */
+  /** The CA certificate in PEM format. Undefined if Vault's certificate comes from a public CA. */
   readonly caCert: string | undefined
 }
 
@@ -48,7 +48,7 @@ export function managedFiles(files: CredentialFiles, service: ManagedService): M
   }
 }
 
-/** The services for which this role's settings were written on this machine. */
+/** Returns the services for which this role's settings were written on this machine. */
 export function servicesOf(files: CredentialFiles): ManagedService[] {
   return MANAGED_SERVICES.filter((service) => existsSync(managedFiles(files, service).settings))
 }
@@ -74,7 +74,10 @@ export function writeManagedFiles(files: CredentialFiles, service: ManagedServic
   rmSync(own.mark, { force: true })
 }
 
-/** Without `content` the role no longer logs in with AppRole, and the files are removed. */
+/**
+ * Updates the existing files of each service. If `content` is undefined, the role no longer uses AppRole and the files
+ * are removed.
+ */
 export function updateManagedFiles(files: CredentialFiles, content: ManagedContent | undefined): void {
   const read = (path: string): string | undefined => (existsSync(path) ? readStoredFile(path).toString() : undefined)
   for (const service of servicesOf(files)) {
@@ -84,19 +87,19 @@ export function updateManagedFiles(files: CredentialFiles, content: ManagedConte
       continue
     }
     const changed = textsOf(own, service, content).filter(({ path, text }) => read(path) !== text)
-    // The mark comes first, so that no crash hides the change.
+    // Write the marker first, so that a crash cannot leave a change unflagged.
     if (changed.length > 0) writePrivateFile(own.mark, '')
     write(changed)
   }
 }
 
-/** One item for each service that is likely to have older settings than its files. */
+/** Returns a warning for each service whose files have changed since they were last loaded. */
 export function managedChanges(hub: OpenHub): { readonly text: string; readonly hint: string }[] {
   const files = hub.run.credentials(hub.environment, 'airflow')
   return servicesOf(files)
     .filter((service) => existsSync(managedFiles(files, service).mark))
     .map((service) => ({
-      text: `the settings for ${SERVICE_TITLES[service]} have changed. It keeps the old ones, with their secret ID, until you load the new file`,
+      text: `the settings for ${SERVICE_TITLES[service]} have changed. The service uses the old settings and secret ID until you load the new file`,
       hint: `run \`${callFor(`airflow config ${service}`, hub)}\` and the commands that it prints, before the old secret ID is retired or expires`,
     }))
 }

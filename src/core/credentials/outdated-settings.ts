@@ -1,6 +1,6 @@
 /**
- * Finds the settings that `plenum up` wrote and that no longer lead Airflow to its Vault. They name files by absolute
- * paths, so moving the hub's folder breaks them while the credentials still work.
+ * Finds settings written by `plenum up` that no longer connect Airflow to Vault. The settings contain absolute paths,
+ * so moving the hub's folder breaks them even though the credentials are still valid.
  */
 import { existsSync } from 'node:fs'
 import { kwargsFileOf } from '../../airflow/index.ts'
@@ -36,7 +36,8 @@ function problemOf(hub: OpenHub, role: HubRole): string | undefined {
   if (airflowCredentialsDir(hub) === undefined && !existsSync(named))
     return `${shown(file)} points to ${named}, which does not exist`
   if (realPath(named) !== realPath(kwargs)) return `${shown(file)} points to ${named}, not to ${kwargs}`
-  // Folders that share a store share its port, and `plenum up --port` rewrites only its own folder's settings.
+  // Hub folders that share an embedded store also share its port, but `plenum up --port` rewrites the settings of only
+  // one folder.
   const port = hub.target.kind === 'embedded' ? readPort(hub.run) : undefined
   if (port === undefined || parseRecord(read(kwargs))?.['url'] === addressAt(port)) return undefined
   return `${shown(kwargs)} does not point to the embedded server at ${addressAt(port)}`

@@ -1,6 +1,6 @@
 /**
- * Copies the AppRole credentials of the page inside Airflow into the folders of the API server's role, next to the
- * backend's keyword arguments. They then reach the API server with no further mount, copy or Kubernetes Secret.
+ * Copies the AppRole credentials of Plenum's page in Airflow into the folders of the API server's role, next to the
+ * backend's keyword arguments. This way the API server gets them without an extra mount, copy or Kubernetes Secret.
  */
 import { existsSync, lchownSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -23,7 +23,7 @@ export function deliverPageLogin(hub: OpenHub, reader: HubRole): void {
   writePageLogin(hub, reader, mounted, 0o644)
 }
 
-/** Removes the file if the page is off, or logs in without a credential. */
+/** Writes the page's credentials to `folder`. Removes the file if the page is disabled or does not use AppRole. */
 export function writePageLogin(hub: OpenHub, reader: HubRole, folder: string, mode = 0o600): void {
   if (!existsSync(folder)) return
   const file = join(folder, PAGE_LOGIN_FILE)
@@ -34,7 +34,7 @@ export function writePageLogin(hub: OpenHub, reader: HubRole, folder: string, mo
   if (credentials === undefined) return rmSync(file, { force: true })
   const login = { role_id: credentials.roleId, secret_id: credentials.secretId.reveal() }
   writePrivateFile(file, `${JSON.stringify(login)}\n`, mode)
-  // Root may have given the folder to the user of Airflow's containers.
+  // Use the folder's owner, which root may have set to the user of Airflow's containers.
   const { uid, gid } = statSync(folder)
   if (process.getuid?.() === 0) lchownSync(file, uid, gid)
 }

@@ -1,6 +1,6 @@
 /**
- * The revocations of a confined hub that have begun and are not finished. Until Vault's administrator has run the script,
- * no policy shows them, so this record does. Of the hub's roles only the operator may write it.
+ * Tracks the unfinished revocations of a confined hub. A revocation does not appear in any policy until Vault's
+ * administrator has run its script, so it is recorded here. Of the hub's roles, only `operator` may write the record.
  */
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'
@@ -13,13 +13,13 @@ import { type Observer, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 export interface PendingRevocation {
-  /** `kind:name` */
+  /** What is being revoked, as `kind:name`. */
   readonly of: string
   /** The administrator's script runs only while the record has this ID. */
   readonly id: string
-  /** Unix ms. */
+  /** When the revocation started, in Unix ms. */
   readonly at: number
-  /** The roles that get no new credentials, by their names in Vault. */
+  /** The Vault names of the roles that must not get new credentials. */
   readonly roles: readonly string[]
 }
 
@@ -35,12 +35,15 @@ const RECORD: VaultRecord<{ pending: readonly PendingRevocation[] }> = {
   empty: { pending: [] },
 }
 
-/** Empty unless the hub is confined. @throws {BackupError | VaultError} */
+/** Returns the pending revocations, or an empty list if the hub is not confined. @throws {BackupError | VaultError} */
 export async function readPending(at: At): Promise<readonly PendingRevocation[]> {
   return isConfined(at.target) ? (await readRecord(RECORD, at)).content.pending : []
 }
 
-/** Returns its ID. One that is pending already keeps its ID, so that a script that waits in a ticket stays valid. */
+/**
+ * Records a pending revocation and returns its ID. If it is already pending, the ID is reused, so that a script already
+ * sent to the administrator stays valid.
+ */
 export async function addPending(at: At, { of, roles }: Pick<PendingRevocation, 'of' | 'roles'>): Promise<string> {
   let id = ''
   await changeRecord(RECORD, at, ({ pending }) => {
@@ -56,7 +59,7 @@ export async function removePending(at: At, of: string): Promise<void> {
     await changeRecord(RECORD, at, ({ pending }) => ({ pending: pending.filter((one) => one.of !== of) }))
 }
 
-/** The pending revocation that takes this role's credentials. */
+/** Returns the pending revocation that covers this role's credentials, if any. */
 export async function pendingOfRole(at: At, role: string): Promise<PendingRevocation | undefined> {
   return (await readPending(at)).find(({ roles }) => roles.includes(role))
 }
@@ -66,13 +69,13 @@ export function pendingProblem({ of }: Pick<PendingRevocation, 'of'>): Problem &
   return {
     code: 'revocation-pending',
     message: `the revocation of ${of} is NOT finished: leaked tokens and values may still work`,
-    hint: `run \`${call}\`: it finishes, or prints the script that Vault's administrator has to run first; \`${call} --lift\` withdraws it`,
+    hint: `run \`${call}\` to finish it or to print the script that Vault's administrator must run first. To cancel the revocation, run \`${call} --lift\``,
   }
 }
 
 export function warnOfUnseenPending(observer: Observer): void {
-  const text = 'this login cannot see whether a revocation is waiting for the administrator'
-  warn(observer, text, "run `plenum revoke` with the operator's token", 'revocation-pending')
+  const text = 'this login may not check for revocations that are waiting for the Vault administrator'
+  warn(observer, text, 'run `plenum revoke` with a token of the `operator` role', 'revocation-pending')
 }
 
 export async function warnOfPending(at: At, observer: Observer): Promise<void> {

@@ -1,6 +1,7 @@
 /**
- * Keeps the folder from which a role's Kubernetes Secret is made: its AppRole credentials and the client certificate, in
- * the form that pods read. It is created on request, and from then on follows each renewal.
+ * Maintains the folder from which a role's Kubernetes Secret is created. It contains the AppRole credentials and the
+ * client certificate in the format that pods read. The folder is created on request, and each credential renewal
+ * updates it.
  */
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,7 +10,7 @@ import { makePrivateFolder, writePrivateFile } from '../../base/system/private-f
 import { readStoredFile } from '../../base/text/index.ts'
 import type { CredentialFiles, Credentials } from '../runtime/credential-files.ts'
 
-/** The same options with the paths that the certificates have in a pod. */
+/** Returns the options with the certificate paths changed to their locations in a pod. */
 export function inPod<T extends BackendOptions>(options: T): T {
   const at = (file: string | undefined, name: string): string | undefined => file && `${POD_FILES.folder}/${name}`
   return {

@@ -1,4 +1,4 @@
-/** Keeps the commands that write policies and issue credentials from undoing a revocation. */
+/** Prevents commands that write policies or issue credentials from undoing a revocation. */
 import { shellQuote } from '../../airflow/index.ts'
 import { unlessDenied } from '../apply/index.ts'
 import { denialsIn, hasDenial } from '../../hub/index.ts'
@@ -7,10 +7,13 @@ import { readPolicy, type VaultClient } from '../../vault/index.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 
 export function liftHint(of: string): string {
-  return `when the emergency is over: \`plenum revoke ${shellQuote(of)} --lift\``
+  return `when the incident is over, run \`plenum revoke ${shellQuote(of)} --lift\``
 }
 
-/** Takes the policies that hold a denial out of a plan, and says so. */
+/**
+ * Removes from the plan all changes to policies that contain a revocation's deny rules, and warns about each
+ * revocation.
+ */
 export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: Observer): Plan {
   const held = new Map<string, string>()
   for (const one of actual) {
@@ -18,7 +21,12 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
     if (typeof rules === 'string' && hasDenial(rules)) held.set(one.address, rules)
   }
   for (const of of new Set([...held.values()].flatMap(denialsIn).map((denial) => denial.of))) {
-    warn(observer, `${of} is revoked: the policies that deny it stay as they are`, liftHint(of), 'revocation-in-force')
+    warn(
+      observer,
+      `${of} is revoked, so the policies that deny access are not updated`,
+      liftHint(of),
+      'revocation-in-force',
+    )
     if (mayOpen(plan, of))
       warn(
         observer,
@@ -30,7 +38,10 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
   return held.size === 0 ? plan : { ...plan, changes: plan.changes.filter(({ address }) => !held.has(address)) }
 }
 
-/** A denial names the paths and is in the policies that existed when it was written. */
+/**
+ * Checks whether the plan could bypass the revocation. Its deny rules cover only the paths and policies that existed
+ * when it was made.
+ */
 function mayOpen({ changes }: Plan, of: string): boolean {
   const isOfEntry = /^(?:connection|variable):/.test(of)
   return changes.some(
@@ -40,8 +51,9 @@ function mayOpen({ changes }: Plan, of: string): boolean {
 }
 
 /**
- * False also if the token may not read the role's policy. A secret-id that it then issues opens nothing, and the
- * revocation is not lifted while that exists.
+ * Checks whether the role is revoked. Also returns false if the token may not read the role's policy. That is safe: a
+ * secret ID issued for a revoked role grants no access, and the revocation cannot be lifted while that secret ID
+ * exists.
  */
 export async function isRoleRevoked(client: VaultClient, role: string, signal?: AbortSignal): Promise<boolean> {
   return denialsIn(await unlessDenied(() => readPolicy(client, role, signal))).some(({ isWhole }) => isWhole)

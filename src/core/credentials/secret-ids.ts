@@ -1,4 +1,7 @@
-/** The secret IDs of all of a hub's roles, wherever they were issued, and the tokens that they gave. */
+/**
+ * Lists the secret IDs of all of a hub's roles, including those issued on other machines, and revokes the tokens
+ * created with them.
+ */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, AUTH_MOUNT, shortRoleName } from '../../hub/index.ts'
 import {
@@ -17,11 +20,11 @@ import { type Issuer, issuerIn } from './issuer.ts'
 import { timerRoles } from './timer-roles.ts'
 
 export interface HubSecretId extends SecretIdInfo, Issuer {
-  /** The short name. */
+  /** The role's short name. */
   readonly role: string
   /** The role's name in Vault. */
   readonly name: string
-  /** How long its tokens live, if they are batch tokens, which cannot be revoked. */
+  /** The maximum TTL of the role's tokens if they are batch tokens, which cannot be revoked. */
   readonly batchSeconds: number | undefined
 }
 
@@ -30,7 +33,7 @@ interface Connected {
   readonly signal: AbortSignal
 }
 
-/** The hub's roles that log in with AppRole, those of the timers included. */
+/** Returns the hub's AppRole roles, including the timers' roles. */
 export function rolesWithSecretIds(
   hub: Pick<OpenHub, 'hub' | 'target'>,
 ): { readonly name: string; readonly short: string }[] {
@@ -42,7 +45,10 @@ export function rolesWithSecretIds(
   ]
 }
 
-/** `hidden` has the short names of the roles whose secret IDs this token may not list. */
+/**
+ * Lists the secret IDs of all roles. `hidden` contains the short names of the roles whose secret IDs this token may not
+ * list.
+ */
 export async function listHubSecretIds(
   at: Pick<OpenHub, 'hub' | 'target'> & Connected,
 ): Promise<{ secretIds: HubSecretId[]; hidden: string[] }> {
@@ -64,8 +70,9 @@ export async function listHubSecretIds(
 }
 
 /**
- * Revokes the service tokens of these secret IDs, except the caller's. A token carries the serial of its secret ID, so
- * those of a role's secret IDs without one cannot be told apart, and all end.
+ * Revokes the service tokens created with these secret IDs, except the caller's own token. Tokens are matched by the
+ * serial number of their secret ID. If a secret ID has no serial number, all of the role's tokens without one are
+ * revoked.
  */
 export async function endTokensOf(
   { client, signal }: Connected,

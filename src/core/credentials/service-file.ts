@@ -1,4 +1,7 @@
-/** Writes `service.json` into each project's credential folder: what a service needs to know of plenum.yaml. */
+/**
+ * Writes `service.json` into each project's credential folder. The file has the settings from plenum.yaml that a
+ * service needs.
+ */
 import { lstatSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { type Hub, projectFolder, shortRoleName, vaultNameOf } from '../../hub/index.ts'
@@ -18,7 +21,7 @@ export function writeServiceFiles(hub: OpenHub, endpoint: Endpoint, clusterId: s
   }
 }
 
-/** Makes a credential folder with Vault's authority in it, and says how its holder finds Vault. */
+/** Creates a credential folder with a copy of Vault's CA, and returns the settings for connecting to Vault. */
 export function prepareFolder(files: CredentialFiles, endpoint: Endpoint): FolderVault {
   const { kind, address, airflowAddress = address, namespace, connection, containers } = endpoint
   const addresses = kind === 'embedded' ? [airflowAddress] : [address, ...(connection.otherAddresses ?? [])]
@@ -28,20 +31,25 @@ export function prepareFolder(files: CredentialFiles, endpoint: Endpoint): Folde
   return { addresses, namespace, authority: pem && basename(files.authority) }
 }
 
-/** @throws {CommandError} unless `given` is a project, or the hub has only one */
+/**
+ * Returns the project `given`, or the hub's only project if none is given.
+ * @throws {CommandError} if the project is unknown or must be specified
+ */
 export function chooseProject(hub: Hub, given: string | undefined): string {
   const names = hub.projects.map(({ name }) => name)
   const project = given ?? (names.length === 1 ? names[0] : undefined)
-  if (project === undefined)
-    throw wrongCall('the project is not named', `choose one with --project: ${names.join(', ')}`)
+  if (project === undefined) throw wrongCall('no project specified', `pass --project with one of: ${names.join(', ')}`)
   requireProject(hub, project)
   return project
 }
 
-/** Brings a project's file up to date with plenum.yaml, and returns its folder. Undefined if there is no such folder. */
+/**
+ * Updates a project's `service.json` from plenum.yaml and returns its folder. Returns undefined if the folder does not
+ * exist.
+ */
 export function updateServiceFile(hub: OpenHub, project: string): string | undefined {
   const { folder } = filesOf(hub, project)
-  // A folder that is empty, unreadable or a dangling link is broken, not absent.
+  // An empty or unreadable folder, or a dangling symlink, must be reported as an error and not treated as missing.
   if (lstatSync(folder, { throwIfNoEntry: false }) === undefined) return undefined
   write(folder, { ...readServiceFile(folder), ...declaredService(hub.hub, project) })
   return folder

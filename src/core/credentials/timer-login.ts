@@ -1,4 +1,4 @@
-/** Writes the role of a timer to Vault, and keeps the rotation timer's policy equal to the hub's rules. */
+/** Writes a timer's role to Vault, and keeps the rotation timer's policy in sync with the hub's rotation rules. */
 import { AUTH_MOUNT, hasDenial, isConfined, type PlatformLogin } from '../../hub/index.ts'
 import { admissionSettings } from '../../hub/platform-login.ts'
 import { tokenSettings } from '../../hub/role-settings.ts'
@@ -19,7 +19,11 @@ interface Access {
   readonly signal: AbortSignal
 }
 
-/** Needs an operator's token, and keeps a secret ID that works. Returns its folder. @throws {CommandError | VaultError} */
+/**
+ * Writes the timer's role, issues a secret ID unless it has a valid one, and returns its credential folder. Requires a
+ * token of the `operator` role.
+ * @throws {CommandError | VaultError}
+ */
 export async function setUpTimerLogin(
   open: OpenHub,
   role: TimerRole,
@@ -34,13 +38,17 @@ export async function setUpTimerLogin(
 }
 
 export interface AccountOptions {
-  /** Also change whom an existing role admits, which locks the installed job out. Default: refuse that. */
+  /**
+   * Allows changing which account an existing role accepts, which locks out the installed job. Default: such a change
+   * is an error.
+   */
   readonly replaceRole?: boolean | undefined
 }
 
 /**
- * Lets a CronJob's service account log in with the timer's policy, and issues no credential. The AppRole role is written
- * too: a backup makes its restore test's login from it, and a confined plan expects it beside the policy.
+ * Lets a CronJob's service account log in with the timer's policy, without issuing credentials. Also writes the AppRole
+ * role, because backups derive the restore test's login from it and the plan of a confined hub expects it to exist with
+ * the policy.
  * @throws {CommandError | VaultError}
  */
 export async function setUpTimerAccount(
@@ -58,7 +66,7 @@ export async function setUpTimerAccount(
     if (present !== undefined && !replaceRole && !sameSettings(admissionSettings(login), present))
       throw new CommandError(
         'job-role-in-use',
-        `auth/${login.mount}/role/${role.name} admits ${admitted(present)}, and this job would have ${admitted(settings)}. Nothing was changed`,
+        `auth/${login.mount}/role/${role.name} is bound to ${admitted(present)}, but this job would use ${admitted(settings)}. Nothing was changed`,
       )
     await writeTimerRole(open, role, access)
     await writeRole(client, login.mount, role.name, settings, signal)
@@ -66,12 +74,12 @@ export async function setUpTimerAccount(
   if (written === 'hidden')
     throw new CommandError('administrator-needed', `this token may not write auth/${login.mount}/role/${role.name}`, {
       hint: isConfined(open.target)
-        ? "Vault's administrator runs this command, with their token in VAULT_TOKEN"
+        ? "ask Vault's administrator to run this command with their token in VAULT_TOKEN"
         : 'run this command with the `operator` role',
     })
 }
 
-/** Describes the settings of a role of the Kubernetes or the JWT method. */
+/** Describes the claims or service account, and the audience, that a Kubernetes or JWT role is bound to. */
 function admitted(settings: Readonly<Record<string, Json>>): string {
   const text = (value: Json | undefined): string =>
     visible(
@@ -93,8 +101,8 @@ function admitted(settings: Readonly<Record<string, Json>>): string {
 async function writeTimerRole(open: OpenHub, role: TimerRole, { client, signal }: Access): Promise<void> {
   const stored = await readPolicy(client, role.name, signal)
   if (hasDenial(stored))
-    throw new CommandError('revocation-in-force', `a revocation is in force in the policy ${role.name}`, {
-      hint: 'lift it first: see `plenum revoke --help`',
+    throw new CommandError('revocation-in-force', `policy ${role.name} contains an active revocation`, {
+      hint: 'lift the revocation first (see `plenum revoke --help`)',
     })
   const pending = await pendingOfRole({ hub: open.hub, target: open.target, client, signal }, role.name)
   if (pending !== undefined) throw new ProblemsError([pendingProblem(pending)])
@@ -105,12 +113,19 @@ async function writeTimerRole(open: OpenHub, role: TimerRole, { client, signal }
     stored?.trim() !== role.policy.trim() ||
     !sameSettings(role.settings, (await readRole(client, AUTH_MOUNT, role.name, signal)) ?? {})
   )
-    throw new CommandError('administrator-needed', `the role ${role.name} is missing, or differs from plenum.yaml`, {
-      hint: `\`plenum admin --with-${role.short}\` prints the commands for Vault's administrator; then run this again`,
-    })
+    throw new CommandError(
+      'administrator-needed',
+      `role ${role.name} is missing in Vault or differs from plenum.yaml`,
+      {
+        hint: `ask Vault's administrator to run the commands from \`plenum admin --with-${role.short}\`, then try again`,
+      },
+    )
 }
 
-/** Updates a policy that exists and has no revocation. Returns false if that is needed and this token may not. */
+/**
+ * Updates the timer's policy if it exists and contains no revocation. Returns false if an update is needed but this
+ * token may not write it.
+ */
 export async function refreshTimerPolicy({ name, policy }: TimerRole, { client, signal }: Access): Promise<boolean> {
   const present = await unlessDenied(() => readPolicy(client, name, signal))
   if (present === 'hidden' || present === undefined || hasDenial(present) || present.trim() === policy.trim())

@@ -1,8 +1,8 @@
 /**
- * The AppRole roles of what runs with nobody there: `backup`, `renew`, `monitor` and `rotate`. Pure.
+ * Defines the AppRole roles for unattended jobs: `backup`, `renew`, `monitor` and `rotate`. Pure.
  *
- * `plenum cluster harden` writes the first three, and `plenum rotate --schedule` the last. Their policies lack the hub's
- * mark, so an older `plenum apply` deletes none.
+ * `plenum cluster harden` writes the first three, and `plenum rotate --schedule` writes the last. Their policies do not
+ * have the hub's marker, so an older release of `plenum apply` does not delete them.
  */
 import { backupPolicy, backupRole } from '../backups/policy.ts'
 import { statePath } from '../backups/vault-record.ts'
@@ -38,14 +38,14 @@ import {
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 export interface TimerRole extends Pick<HubRole, 'name' | 'settings'> {
-  /** The name of its folder of credentials. */
+  /** The name of the role's credential folder. */
   readonly short: string
   readonly policy: string
 }
 
 const MEMBERS = ['sys/storage/raft/configuration', 'sys/storage/raft/autopilot/state', 'sys/ha-status']
 
-/** The roles that `plenum cluster harden` writes. */
+/** Returns the roles that `plenum cluster harden` writes. */
 export function clusterTimerRoles(hub: Pick<OpenHub, 'hub' | 'target'>): TimerRole[] {
   return timerRoles(hub).filter(({ short }) => short !== TIMER.rotate)
 }
@@ -73,13 +73,19 @@ export function timerRoles({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): Ti
   ]
 }
 
-/** Like sync's, its secret ID does not expire: backups must not stop because another timer has. */
+/**
+ * Returns the backup role. Like the sync role's, its secret ID does not expire, so backups continue even if another
+ * timer stops.
+ */
 export function backupTimerRole(hub: Hub): TimerRole {
   const name = backupRole(hub)
   return { name, short: TIMER.backup, settings: { ...roleSettings('sync', [name]) }, policy: backupPolicy(hub) }
 }
 
-/** It reads no secret and changes nothing. Like Airflow it logs in often, and its secret-id must outlast all others. */
+/**
+ * Returns the monitor role, which cannot read secrets or change anything. It uses the same settings as Airflow's role,
+ * because it logs in often and its secret ID must outlast all others.
+ */
 export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): TimerRole {
   const { mount, connections, variables, projects } = hub.vault
   const prefix = namePrefix(hub)
@@ -123,8 +129,9 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
 }
 
 /**
- * It writes only the entries that have a rule. It reads their admins, and the entries that may log in as the same database
- * user. Its secret ID does not expire, because rotations must not stop when another timer has.
+ * Returns the rotation role. It may write only entries that have a rotation rule. It may also read their admin
+ * connections, and entries that might use the same database user. Its secret ID does not expire, so rotations continue
+ * even if another timer stops.
  */
 export function rotateRole(hub: Hub): TimerRole {
   const { mount } = hub.vault
@@ -171,13 +178,16 @@ export function rotateRole(hub: Hub): TimerRole {
   return { name, short: TIMER.rotate, settings: { ...roleSettings('sync', [name]) }, policy }
 }
 
-/** Whoever can issue a role's credentials has its rights. So the timer can do that only where they expire. */
+/**
+ * Returns the `renew` timer's policy rules for one role. Issuing credentials for a role effectively grants its
+ * permissions, so the timer may issue them only for roles whose secret IDs expire.
+ */
 function renewalRules({ name, settings }: Pick<HubRole, 'name' | 'settings'>): PolicyRule[] {
   const at = (below: string) => ({ exact: `auth/${AUTH_MOUNT}/role/${name}/${below}` })
-  const look: PolicyRule = { path: at('secret-id/lookup'), capabilities: ['update'], why: 'when a secret-id ends' }
-  if (settings['secret_id_ttl'] === 0) return [look]
+  const lookup: PolicyRule = { path: at('secret-id/lookup'), capabilities: ['update'], why: 'when a secret-id ends' }
+  if (settings['secret_id_ttl'] === 0) return [lookup]
   return [
-    look,
+    lookup,
     { path: { exact: `sys/policies/acl/${name}` }, capabilities: ['read'], why: 'whether it is revoked' },
     { path: at('role-id'), capabilities: ['read'], why: 'the other half of its credentials' },
     { path: at('secret-id'), capabilities: ['update'], parameters: { metadata: 'any' }, why: 'the next secret-id' },

@@ -1,4 +1,6 @@
-/** Changes some fields of one entry, where they are decided and in Vault. `set`, `edit` and `restore` all end here. */
+/**
+ * Changes fields of one entry, both in the files that define them and in Vault. Used by `set`, `edit` and `restore`.
+ */
 import { randomBytes } from 'node:crypto'
 import { normalizeConnType } from '../../airflow/index.ts'
 import { entryData, placesOf, withReadableSources } from '../apply/index.ts'
@@ -57,21 +59,21 @@ interface FieldChanges {
   readonly entry: Entry
   readonly content: Content | undefined
   readonly changes: Changes
-  /** The older version that the changes come from. Unless plenum.yaml decides, it is written as it was. */
+  /** The data of the version being restored. It is written unchanged, unless plenum.yaml defines the entry's values. */
   readonly restored?: SecretData
 }
 
-/** @throws {CommandError | ProblemsError | VaultError} */
+/** Proposes the change and saves it if it is approved. @throws {CommandError | ProblemsError | VaultError} */
 export async function changeFields(
   session: Session,
-  asked: FieldChanges,
+  request: FieldChanges,
   options: ChangeOptions,
 ): Promise<EntryChanged> {
-  const { content, restored } = asked
-  const entry = await withStoredCopies(session, asked.entry)
-  const absent = (asked.entry.copies ?? []).filter((path) => entry.copies?.includes(path) !== true)
+  const { content, restored } = request
+  const entry = await withStoredCopies(session, request.entry)
+  const absent = (request.entry.copies ?? []).filter((path) => entry.copies?.includes(path) !== true)
   const before: Values = content?.fields ?? new Map()
-  const changes = restored === undefined ? inStoredForm(entry, asked.changes) : asked.changes
+  const changes = restored === undefined ? inStoredForm(entry, request.changes) : request.changes
   const given = withChanges(before, changes)
   if (restored === undefined) requireUsable(session, entry, content, given)
 
@@ -92,15 +94,18 @@ export async function changeFields(
     ...unansweredWarnings(entry, nameOf(session, entry), after),
   )
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
-  const how = withFieldNames(writeOf(asked, after), content?.data)
+  const how = withFieldNames(writeOf(request, after), content?.data)
 
-  // A mark on top of somebody else's change would let the next apply overwrite that without a word. On an entry that
-  // plenum.yaml does not decide, it would let the next import or sync bring the old value back.
+  // Do not mark a version as Plenum's if it includes a change made outside Plenum, or the next apply would silently
+  // overwrite that change. Do not mark entries whose values plenum.yaml does not define either, or the next import or
+  // sync could restore the old value.
   const isOurs =
     content === undefined ||
     (declared !== undefined && (isInSync(entry.stored) || isAsDeclared(edits.result(), declared, after)))
   if (!isOurs && declared !== undefined)
-    notes.push('it was changed in Vault since the last apply, which `plenum plan` goes on showing')
+    notes.push(
+      'this entry was changed in Vault since the last apply, and `plenum plan` will continue to report that as drift',
+    )
   const present = entry.stored?.customMetadata ?? {}
   const inFiles = content === undefined ? [] : [...places.keys()]
   const marks = (version: number) =>
@@ -127,9 +132,10 @@ export async function changeFields(
       notes: [
         ...notes,
         ...absent.map(
-          (path) => `Vault has no copy at ${visible(path)}: update your checkout, or run \`plenum apply\` to share it`,
+          (path) =>
+            `the shared copy at ${visible(path)} does not exist in Vault: update your checkout, or run \`plenum apply\` to create it`,
         ),
-        ...outdated.map((path) => `the copy at ${visible(path)} is out of date, and gets this value`),
+        ...outdated.map((path) => `the copy at ${visible(path)} is out of date and will be updated`),
         ...(await revokedAgain(session, entry, after, changed)),
         ...(await twinsNotChanged(session, entry, after, changed)),
         ...otherPlaces(session, edits, entry, [...places.keys()]),
@@ -138,7 +144,8 @@ export async function changeFields(
         ...forOtherEnvironments(
           session,
           edits,
-          (other) => `${other} reads the same files, so \`plenum apply -e ${other}\` changes it there too`,
+          (other) =>
+            `environment ${other} uses the same files, so \`plenum apply -e ${other}\` will make this change there too`,
         ),
       ],
       undo:
@@ -159,7 +166,11 @@ export function badValue(message: string, hint: string): CommandError {
   return new CommandError('entry-value', message, { hint })
 }
 
-/** A port is a number, a type has its usual name, and an empty field of a connection is none. @throws {CommandError} */
+/**
+ * Normalizes changes for storage: a port becomes a number, a connection type gets its canonical name, and an empty
+ * connection field is removed.
+ * @throws {CommandError}
+ */
 export function inStoredForm({ kind, declared }: Entry, changes: Changes): Changes {
   const stored = (field: string, value: Value): Value | undefined => {
     const text = textOf(value)
@@ -169,7 +180,7 @@ export function inStoredForm({ kind, declared }: Entry, changes: Changes): Chang
       return undefined
     if (field !== 'port') return field === 'conn_type' ? text.map(normalizeConnType) : text
     const port = parsePort(text.reveal())
-    if (port === undefined) throw badValue('this is no port', `a port is ${PORT_TEXT}`)
+    if (port === undefined) throw badValue('invalid port', `expected ${PORT_TEXT}`)
     return sensitive(port)
   }
   return new Map([...changes].map(([field, value]) => [field, value && stored(field, value)]))
@@ -177,29 +188,35 @@ export function inStoredForm({ kind, declared }: Entry, changes: Changes): Chang
 
 function requireUsable({ hub }: Session, entry: Entry, content: Content | undefined, after: Values): void {
   if (after.size === 0)
-    throw badValue(`${titleOf(entry)} would have no field left`, '`plenum remove ID` removes a whole entry')
+    throw badValue(
+      `cannot remove the last field of ${titleOf(entry)}`,
+      'run `plenum remove ID` to remove the whole entry',
+    )
   const changed = [...differences(content?.fields ?? new Map(), after)].flatMap(([name, value]) =>
     value === undefined ? [] : [[name, value] as const],
   )
   if (entry.kind === 'connection' && after.has('conn_uri') && changed.some(([name]) => name !== 'conn_uri'))
     throw badValue(
-      `${titleOf(entry)} is stored as one URI, beside which Airflow reads no field`,
-      'set its field uri to replace the whole',
+      `${titleOf(entry)} is stored as a single URI, so Airflow would ignore any other field`,
+      'set the uri field to replace the whole connection',
     )
   if (
     entry.kind === 'connection' &&
     content?.fields.has('conn_type') === true &&
     !['conn_type', 'conn_uri', URI_FIELD].some((name) => after.has(name))
   )
-    throw badValue('without a conn_type Airflow finds no hook', 'take generic when no type fits')
-  // What is broken already may be mended one field at a time.
+    throw badValue(
+      'conn_type is required: Airflow uses it to find the hook',
+      'set conn_type to generic if no other type fits',
+    )
+  // If the entry is already invalid, check only the changed fields, so that it can be fixed one field at a time.
   const wasLost = content !== undefined && lossOf(hub, entry, content) !== undefined
   const loss =
     wasLost && changed.length === 0
       ? undefined
       : lossOf(hub, entry, { data: undefined, fields: wasLost ? new Map(changed) : after })
   if (loss !== undefined)
-    throw badValue(`Airflow would not get ${titleOf(entry)}: ${loss}`, 'correct that, and try again')
+    throw badValue(`Airflow would not be able to read ${titleOf(entry)}: ${loss}`, 'correct the value and try again')
 }
 
 function writeOf({ entry, content, restored }: FieldChanges, after: Values): Write {
@@ -218,12 +235,15 @@ function writeOf({ entry, content, restored }: FieldChanges, after: Values): Wri
     (isDecided && !entry.declared.fields.has(URI_FIELD))
   )
     return { kind: 'put', data }
-  // An extra is stored as text so that its numbers keep their form.
+  // Store `extra` as a string to preserve the exact formatting of its numbers.
   const extra = changed.some((name) => name.startsWith('extra')) ? exactJsonText(now) : old
   return { kind: 'put', data: data.map((clear) => ({ ...clear, extra })) }
 }
 
-/** The fields that an apply would give a new entry. Without a terminal, other `prompt` fields are left to a later `set`. */
+/**
+ * Returns the fields that an apply would write for a new entry. When not running in a terminal, `prompt` fields without
+ * a value are omitted, to be set later with `set`.
+ */
 async function completed(
   { client, mount, observer, signal }: Session,
   open: OpenHub,
@@ -258,30 +278,39 @@ async function revokedAgain(
   const notes = []
   for (const field of changed)
     if (after.get(field) !== UNREAD && (await revoked.has(entry, after, field)))
-      notes.push(`DANGER: this value of ${visible(field)} was revoked`)
+      notes.push(`DANGER: the new value of ${visible(field)} was previously revoked`)
   return notes
 }
 
-/** An apply that takes the old value from one of these places skips the entry, and fails. */
+/**
+ * Returns notes that list where else the changed environment variables must be updated. An apply that still reads the
+ * old value skips the entry and fails.
+ */
 function otherPlaces(session: Session, edits: FileEdits, entry: Entry, fields: readonly string[]): string[] {
   const { declared } = entry
   return fields.flatMap((field) => {
     const one = declared?.fields.get(field) ?? declared?.fields.get(URI_FIELD)
     if (one?.kind !== 'env') return []
-    return `also update ${one.name} in ${variablePlaces(session, entry, one.name, edits.paths)}; an apply with the old value skips this entry`
+    return `also update ${one.name} in ${variablePlaces(session, entry, one.name, edits.paths)}. An apply that still has the old value will skip this entry`
   })
 }
 
-/** Names the values in files that the way back does not bring back, because Vault never had them. */
+/**
+ * Returns notes about values in files that will be overwritten and were never in Vault, so `plenum restore` cannot
+ * recover them.
+ */
 function overwritten(session: Session, { declared }: Entry, before: Values, fields: readonly string[]): string[] {
   return fields.flatMap((field) => {
     const was = declared && resolveOne(session, declared, field)?.get(field)
     if (was?.kind !== 'value' || before.get(field) === UNREAD || isSame(was.value, before.get(field))) return []
-    return `the file has another ${field} than the Vault of ${session.environment}, and that one is overwritten too`
+    return `the value of ${field} in the file differs from the value in Vault (${session.environment}) and will also be overwritten`
   })
 }
 
-/** Names the other fields that take the same values: through a variable, `${NAME}` or a `vault` reference. */
+/**
+ * Returns notes about other fields that get the same values through an environment variable, `${NAME}` or a `vault`
+ * reference.
+ */
 function followers(before: OpenHub, after: OpenHub, entry: Entry, changed: readonly string[]): string[] {
   const layers = [before, after].map(({ hub, env, files }) => readEnvLayers(hub.envFiles, env, files))
   const differs = (name: string): boolean => {
@@ -298,6 +327,7 @@ function followers(before: OpenHub, after: OpenHub, entry: Entry, changed: reado
   return [...byVariable, ...copiersOf(after.hub, entry).filter(({ from }) => changed.includes(from))]
     .filter((one) => one.entry.path !== entry.path || ![URI_FIELD, ...changed].includes(one.field))
     .map(
-      (one) => `${one.field} of ${titleOf(one.entry)} takes this value too, and gets it with the next \`plenum apply\``,
+      (one) =>
+        `${one.field} of ${titleOf(one.entry)} also uses this value and will be updated by the next \`plenum apply\``,
     )
 }

@@ -1,6 +1,6 @@
 /**
- * The fields of an entry by their dotted names, in whatever form Vault stores them. For a token that may not read values
- * each field is `UNREAD`, so that the same code changes both.
+ * Represents an entry's fields by their dotted names, regardless of the format in which Vault stores them. If the token
+ * may not read values, every field is `UNREAD`, so the same code can edit entries with or without read permission.
  */
 import { type JsonObject, providerOf, readStoredConnection, readStoredVariable } from '../../airflow/index.ts'
 import { unlessDenied } from '../apply/index.ts'
@@ -23,16 +23,20 @@ export type Values = ReadonlyMap<string, Value>
 /** `undefined` removes the field. */
 export type Changes = ReadonlyMap<string, Value | undefined>
 
-/** Stands for a value that was not read, and is known by its identity. It is never written. */
+/** A placeholder for a value that was not read. It is compared by identity and never written. */
 export const UNREAD: Value = sensitive('unread')
 
 export interface Content {
   readonly fields: Values
-  /** As it is stored. Undefined when the token may not read it. */
+  /** The data as stored in Vault. Undefined if the token may not read it. */
   readonly data: SecretData | undefined
 }
 
-/** Undefined when Vault has no value. @throws {CommandError | VaultError} */
+/**
+ * Reads the entry's fields, or only their names if the token may not read values. Returns undefined if the entry has no
+ * value in Vault.
+ * @throws {CommandError | VaultError}
+ */
 export async function readContent(session: Session, entry: Entry): Promise<Content | undefined> {
   if (!isLive(entry.stored)) return undefined
   const { client, mount, signal } = session
@@ -66,7 +70,7 @@ export function withChanges(fields: Values, changes: Changes): Values {
   )
 }
 
-/** The changes that put `fields` in the place of all that have these names. */
+/** Returns the changes that remove the fields in `names` and set those in `fields`. */
 export function replacing(names: Iterable<string>, fields: Values): Changes {
   return new Map([...[...names].map((name) => [name, undefined] as const), ...fields])
 }
@@ -80,7 +84,9 @@ export function isSame(a: Value | undefined, b: Value | undefined): boolean {
   return canonicalJson(a.reveal()) === canonicalJson(b.reveal())
 }
 
-/** The JSON merge patch from one set of fields to another. A mapping that loses all of its keys is removed whole. */
+/**
+ * Returns the JSON merge patch from `before` to `after`. A mapping is removed entirely if all of its keys are removed.
+ */
 export function patchOf(before: Values, after: Values): SecretData {
   const tree = (names: readonly string[][], depth: number): JsonObject =>
     Object.fromEntries(
@@ -94,7 +100,7 @@ export function patchOf(before: Values, after: Values): SecretData {
   return sensitive(tree([...differences(before, after).keys()].map(splitFieldPath), 0))
 }
 
-/** Why Airflow would not get the entry. Of values that were not read only the names are judged. */
+/** Returns the reason why Airflow could not read the entry, if any. For `UNREAD` fields, only the names are checked. */
 export function lossOf(
   hub: Hub,
   { kind, id }: Pick<Entry, 'kind' | 'id'>,

@@ -1,4 +1,4 @@
-/** Finds all that the hub's files say about one entry, in its project and in the overrides of every environment. */
+/** Finds where the hub's files declare an entry: in its project and in the overrides of each environment. */
 import {
   declarationPath,
   type DeclaredEntry,
@@ -16,11 +16,14 @@ import { FileEdits } from './file-edits.ts'
 type Named = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
 
 export interface DeclarationFile extends WrittenPlace {
-  /** The environment whose override it is. Undefined: the project's declaration. */
+  /** The environment that this override belongs to. Undefined for the project's own declaration. */
   readonly environment?: string
 }
 
-/** Where an entry may be written. One that `isOnlyHere` has nothing to do with its namesakes in other environments. */
+/**
+ * Returns every location where the entry could be declared. With `isOnlyHere`, entries with the same ID in other
+ * environments are unrelated, so only this environment's override is returned.
+ */
 export function possiblePlaces(open: OpenHub, entry: Named, isOnlyHere: boolean): DeclarationFile[] {
   const overrides = [...overridePaths(open.hub, entry)].map(([environment, place]) => ({ ...place, environment }))
   return isOnlyHere
@@ -34,27 +37,34 @@ export function writtenPlaces(open: OpenHub, edits: FileEdits, declared: Declare
   )
 }
 
-/** How `plenum add` and the web UI declare an entry: only Vault has its values. @throws {CommandError} */
+/**
+ * Declares an entry as `external`, meaning that its values exist only in Vault. Used by `plenum add` and the web UI.
+ * @throws {CommandError}
+ */
 export function declareExternal(open: OpenHub, edits: FileEdits, entry: Named): void {
   const { file, keys } = declarationPath(open.hub, entry)
   edits.edit(file, (text) => setValue(text, keys, { external: true }))
 }
 
-/** The fields that copy their value from the entry, in every environment that shares its declaration. */
+/** Returns the fields that copy their value from the entry, in every environment that shares its declaration. */
 export function allCopiers(open: OpenHub, entry: Entry): { hub: Hub; entry: DeclaredEntry; field: string }[] {
   const isShared = entry.declared !== undefined && entry.declared.override?.isOnlyHere !== true
   const hubs = [open.hub, ...(isShared ? new FileEdits(open).elsewhere().values() : [])]
   return hubs.flatMap((hub) => copiersOf(hub, entry).map((one) => ({ hub, ...one })))
 }
 
-/** Declaring such an entry would overwrite what the other environments use. @throws {CommandError} */
+/**
+ * Throws if this environment's overrides exclude the entry, because declaring it would overwrite the declaration that
+ * other environments use.
+ * @throws {CommandError}
+ */
 export function requireNotLeftOut(open: OpenHub, entry: Pick<Entry, 'kind' | 'id'>, otherWay = ''): void {
   if (open.hub.leftOut?.has(`${entry.kind}:${entry.id}`) === true)
     throw new CommandError(
       'entry-decided-elsewhere',
-      `the overrides of ${open.environment} leave ${titleOf(entry)} out`,
+      `${titleOf(entry)} is excluded by the overrides of environment ${open.environment}`,
       {
-        hint: `remove its null in ${shown(open.hub.overrides?.get(open.environment)?.file ?? open.hub.file)} first${otherWay}`,
+        hint: `first remove its null override from ${shown(open.hub.overrides?.get(open.environment)?.file ?? open.hub.file)}${otherWay}`,
       },
     )
 }

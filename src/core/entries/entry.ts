@@ -1,4 +1,7 @@
-/** One entry as the everyday commands see it: what plenum.yaml declares, beside what Vault knows of its versions. */
+/**
+ * The `Entry` type that the entry commands use. It combines an entry's declaration in plenum.yaml with its version
+ * metadata in Vault.
+ */
 import { locate, placesOf } from '../apply/index.ts'
 import {
   type DeclaredEntry,
@@ -29,7 +32,10 @@ export function declaredEntry(declared: DeclaredEntry, stored: SecretVersions | 
   return { kind, id, path, copies, project, declared, stored }
 }
 
-/** Empty for a copy, which is no entry of its own. */
+/**
+ * Returns the undeclared entry at `path` as a one-item list. The list is empty if the path contains only a copy of a
+ * shared entry.
+ */
 export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions): Entry[] {
   const located = locate(placesOf(hub, teamFolders(hub)), path)
   if (located === undefined || isCopy(stored.customMetadata) || stored.currentVersion === 0) return []
@@ -42,11 +48,11 @@ export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions):
   return [usual.path === path ? { ...entry, ...usual } : entry]
 }
 
-/** Says so if a declared entry has no value at its path because an apply has yet to move it there. */
+/** Returns a message if a declared entry is stored at a different path, because an apply has not moved it yet. */
 export function notMoved(hub: Hub, entry: Entry, sameId: readonly Entry[]): string | undefined {
   if (entry.declared === undefined || isLive(entry.stored)) return undefined
   const original = sameId.find(({ stored }) => isLive(stored) && isMarkedFor(stored?.customMetadata ?? {}, hub.name))
-  return original && `Vault has it at ${visible(original.path)}, not where this plenum.yaml says`
+  return original && `stored in Vault at ${visible(original.path)}, which is not the path that this plenum.yaml expects`
 }
 
 export const NOT_MOVED_HINT = 'update your checkout, or run `plenum apply` first'
@@ -56,7 +62,7 @@ export function isLive(stored: SecretVersions | undefined): boolean {
   return newest !== undefined && stateOf(newest) === 'kept'
 }
 
-/** When `delete_version_after` will delete the newest version, in Unix ms. */
+/** Returns when `delete_version_after` will delete the newest version, in Unix ms. */
 export function expiresAt(stored: SecretVersions | undefined): number | undefined {
   return isLive(stored) ? stored?.versions.at(-1)?.deletedAt : undefined
 }
@@ -74,7 +80,7 @@ export function titleOf({ kind, id }: Pick<Entry, 'kind' | 'id'>): string {
   return `${kind} ${visible(id)}`
 }
 
-/** The declared fields that copy their value from this entry. */
+/** Returns the declared fields that copy their value from this entry. */
 export function copiersOf(
   hub: Hub,
   { path }: Pick<Entry, 'path'>,

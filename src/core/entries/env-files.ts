@@ -1,8 +1,8 @@
 /**
- * Gives the variable of an `env` reference a new value, in the file of `env_files` that decides it.
+ * Sets the variable of an `env` reference in the file from `env_files` that takes precedence for it.
  *
- * Invariant: a sample is never written, and a file that git tracks never gets a secret. The value then goes into a file
- * that counts before it, or nowhere.
+ * Invariant: sample files are never modified, and secrets are never written to files that git tracks. In those cases
+ * the value goes into a file with higher precedence, or the change fails.
  */
 import { existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -15,7 +15,7 @@ import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { type FileEdits, notEditable } from './file-edits.ts'
 import { git, type GitCommand } from '../../base/system/git.ts'
 
-/** Returns the file. @throws {CommandError} */
+/** Sets the variable and returns the path of the edited file. @throws {CommandError} */
 export function assignVariable(
   open: OpenHub,
   edits: FileEdits,
@@ -26,12 +26,12 @@ export function assignVariable(
   const file = fileFor(open, name, isSecret)
   const bytes = withVariable(edits.bytes(file), name, value.reveal())
   if (bytes === undefined)
-    throw notEditable(file, `${name} would not read back as it was entered; is a quote left open?`)
+    throw notEditable(file, `${name} would not be parsed back to the value you entered (check for an unclosed quote)`)
   edits.replace(file, bytes)
   return file
 }
 
-/** The bytes of a file with this one value changed, in the file's encoding. Pure. */
+/** Returns the file's bytes with one variable changed, preserving the file's encoding. Pure. */
 export function withVariable(bytes: Buffer, name: string, value: string): Buffer | undefined {
   const text = textWithGaps({ bytes })
   if (encodeLike({ bytes }, text).equals(bytes)) {
@@ -39,12 +39,12 @@ export function withVariable(bytes: Buffer, name: string, value: string): Buffer
     return edited === undefined ? undefined : encodeLike({ bytes }, edited)
   }
   if (isUtf16({ bytes })) return undefined
-  // Some lines are in an old code page. latin1 makes one character of each byte, and so keeps them.
+  // The file has lines in a legacy code page. latin1 maps each byte to one character, which preserves them.
   const edited = setVariable(bytes.toString('latin1'), name, Buffer.from(value).toString('latin1'))
   return edited === undefined ? undefined : Buffer.from(edited, 'latin1')
 }
 
-/** Whether the next `git add` of its folder would take the file. */
+/** Checks whether the file is in a git repository and is not ignored, so that `git add` would stage it. */
 export function isOpenToGit(path: string, env: NodeJS.ProcessEnv): boolean {
   return gitExitStatus(path, env, 'check-ignore', '--quiet') === 1
 }
@@ -53,9 +53,9 @@ function fileFor({ hub, env, files }: OpenHub, name: string, isSecret: boolean):
   if (env.get(name) !== undefined)
     throw new CommandError(
       'entry-decided-elsewhere',
-      `${name} is set in the environment of this process, which counts before every file`,
+      `${name} is set in the process environment, which takes precedence over all env files`,
       {
-        hint: `change it where it is set and run \`plenum apply\`, or \`unset ${name}\` and try again`,
+        hint: `change the variable where it is set and run \`plenum apply\`, or run \`unset ${name}\` and try again`,
       },
     )
   const at = readEnvLayers(hub.envFiles, env, files).files.findIndex(({ content }) => content?.values.has(name))
@@ -66,9 +66,9 @@ function fileFor({ hub, env, files }: OpenHub, name: string, isSecret: boolean):
   const why =
     first === undefined
       ? 'plenum.yaml has no env_files'
-      : `${shown(first)} is ${isSample(first) ? 'a sample' : 'tracked by git, or git cannot tell'}`
-  throw new CommandError('entry-no-env-file', `no file may take ${name}: ${why}`, {
-    hint: 'name a file that git ignores first in plenum.yaml:  env_files: [.env.local, …]',
+      : `${shown(first)} is ${isSample(first) ? 'a sample file' : 'tracked by git, or its git status is unknown'}`
+  throw new CommandError('entry-no-env-file', `cannot save ${name} to an env file: ${why}`, {
+    hint: 'list a git-ignored file first in plenum.yaml, for example `env_files: [.env.local, …]`',
   })
 }
 
@@ -81,7 +81,10 @@ export function mayBeTracked(path: string, env: NodeJS.ProcessEnv): boolean {
   return status !== undefined && status !== 1
 }
 
-/** The exit status of git, which is null if it does not run. Undefined outside of a repository. */
+/**
+ * Runs git on the file and returns its exit status. Returns null if git could not be run, and undefined outside a
+ * repository.
+ */
 function gitExitStatus(
   path: string,
   env: NodeJS.ProcessEnv,

@@ -1,4 +1,7 @@
-/** Collects edits of a hub's files in memory, so that the hub can be checked and the person asked before one is written. */
+/**
+ * Collects edits to a hub's files in memory, so that the result can be validated and confirmed before any file is
+ * written.
+ */
 import { accessSync, constants, existsSync, realpathSync, rmSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { type Hub, type HubFiles, loadHub, NotEditable } from '../../hub/index.ts'
@@ -9,7 +12,7 @@ import { writePublicFile } from '../../base/system/public-files.ts'
 
 export class FileEdits {
   readonly #open: OpenHub
-  /** Undefined for a file that was not there. */
+  /** The original contents by path. The value is undefined for a file that did not exist. */
   readonly #before = new Map<string, Buffer | undefined>()
   readonly #after = new Map<string, Buffer>()
   readonly #written: string[] = []
@@ -45,7 +48,7 @@ export class FileEdits {
     this.#result = undefined
   }
 
-  /** Keeps the file's encoding. @throws {CommandError} */
+  /** Edits a file's text, preserving its encoding. @throws {CommandError} */
   edit(path: string, change: (text: string) => string): void {
     try {
       this.replace(path, encodeLike({ bytes: this.bytes(path) }, change(this.text(path))))
@@ -54,30 +57,37 @@ export class FileEdits {
     }
   }
 
-  /** The hub as it is with the edits. @throws {ProblemsError} if they break a rule of plenum.yaml. */
+  /** Returns the hub with the edits applied. @throws {ProblemsError} if the edits make plenum.yaml invalid. */
   result(): OpenHub {
     this.#result ??= this.#load()
     return this.#result
   }
 
-  /** The hub with the edits in each other environment. Empty where all declare the same. @throws {ProblemsError} */
+  /**
+   * Returns the edited hub for each other environment. Empty if no environment has overrides.
+   * @throws {ProblemsError}
+   */
   elsewhere(): Map<string, Hub> {
     return new Map(this.#differing().map((name) => [name, this.#hubIn(name, this.result().files)]))
   }
 
-  /** @throws {CommandError} if somebody has edited one of the files since it was read. */
+  /** Writes the edited files. @throws {CommandError} if a file has changed on disk since it was read. */
   write(): void {
     for (const [path, bytes] of this.#after) {
       if (!isEqual(onDisk(path), this.#before.get(path)))
-        throw new CommandError('entry-race', `${shown(path)} was edited at the same time, so nothing was saved`, {
-          hint: 'run it again',
-        })
+        throw new CommandError(
+          'entry-race',
+          `${shown(path)} changed on disk while this command was running, so nothing was saved`,
+          {
+            hint: 'run the command again',
+          },
+        )
       writePublicFile(path, bytes, 0o600)
       this.#written.push(path)
     }
   }
 
-  /** Undoes `write`, except in a file that somebody has edited since. */
+  /** Undoes `write`, skipping files that have changed on disk since then. */
   takeBack(): void {
     for (const path of this.#written.splice(0).filter((one) => isEqual(onDisk(one), this.#after.get(one)))) {
       const before = this.#before.get(path)
@@ -91,7 +101,7 @@ export class FileEdits {
     const files: HubFiles = { ...open.files, read: (path) => this.#after.get(path) ?? open.files.read(path) }
     if (!this.changesDeclarations) return { ...open, files }
     const hub = this.#hubIn(open.environment, files)
-    // An override of another environment may not fit to the edited declaration.
+    // Load the other environments too, because their overrides may conflict with the edited declaration.
     for (const other of this.#differing()) this.#hubIn(other, files)
     return { ...open, files, hub }
   }
@@ -112,19 +122,21 @@ export class FileEdits {
       loaded.errors.map(problemOf).map(({ code, message, hint }) => ({
         code,
         hint,
-        message: `nothing was saved, because it would give ${message}`,
+        message: `nothing was saved, because the change would cause this error: ${message}`,
       })),
     )
   }
 }
 
 export function notEditable(path: string, why: string): CommandError {
-  return new CommandError('entry-not-editable', `${shown(path)} cannot be changed in place: ${why}`, {
-    hint: 'edit the file, and run `plenum apply`',
+  return new CommandError('entry-not-editable', `cannot edit ${shown(path)} automatically: ${why}`, {
+    hint: 'edit the file manually, then run `plenum apply`',
   })
 }
 
-/** A new file is renamed over the old one, which the mode of the old one would not prevent. */
+/**
+ * Throws if the file is read-only. Files are replaced by a rename, which would otherwise ignore the old file's mode.
+ */
 function requireWritable(path: string): void {
   const refusal = (cause?: unknown) =>
     new CommandError('file-unwritable', `${shown(path)} is read-only, so nothing was saved`, {

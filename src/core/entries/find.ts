@@ -1,4 +1,4 @@
-/** Finds the entry that somebody names: in plenum.yaml, else in the hub's folders of Vault. No value is read for that. */
+/** Finds an entry by name, first in plenum.yaml and then in the hub's folders in Vault. No values are read. */
 import { checkConnectionId, checkVariableKey, nearestWord } from '../../airflow/index.ts'
 import { enableKvMount, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -17,18 +17,18 @@ import { denied, requireCurrentCheckout } from './refusals.ts'
 import { visibleCopy } from './team-copies.ts'
 
 export interface EntryOptions extends OperationOptions {
-  /** Nothing will be written, so a stopped embedded server need not be started. Default false. */
+  /** True if nothing will be written, so a stopped embedded server does not have to be started. Default: false. */
   readonly isDryRun?: boolean | undefined
 }
 
-/** A hub with its Vault at hand. */
+/** An open hub with a connection to its Vault. */
 export interface Session extends OpenHub, EntryOptions {
   readonly endpoint: Endpoint
   readonly client: VaultClient
   readonly mount: string
 }
 
-/** By the purpose of a session. */
+/** The `needsStore` option for each purpose of a session. */
 const NEEDS_STORE = { look: 'unless-new', change: 'always', add: undefined } as const
 
 export function inSession<T>(
@@ -45,33 +45,39 @@ export function inSession<T>(
     signal,
     needsStore: NEEDS_STORE[purpose],
     isLook: purpose === 'look' || isDryRun === true,
-    // Airflow does not use this server, so it leaves the usual port free.
+    // Airflow does not use this server, so pick any free port and leave the default port available.
     port: 0,
     prepare: (client) => ensureMount(client, hub.hub.vault.mount, signal),
     work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
   })
 }
 
-/** A store on which `plenum up` has never run has no KV engine yet. */
+/** Enables the KV engine if it is missing, as it is in a store where `plenum up` has never run. */
 async function ensureMount(client: VaultClient, mount: string, signal: AbortSignal): Promise<void> {
   if (!(await readMounts(client, signal)).has(`${mount}/`)) await enableKvMount(client, mount, signal)
 }
 
-/** A name is an id, or `variable:id` where entries of two kinds have it. */
+/**
+ * Parses an entry name: an ID with an optional kind prefix, such as `variable:id`, for IDs that exist in more than one
+ * kind.
+ */
 export function parseName(name: string): { readonly kind: Kind | undefined; readonly id: string } {
   const kind = KINDS.find((one) => name.startsWith(`${one}:`))
   return { kind, id: kind === undefined ? name : name.slice(kind.length + 1) }
 }
 
-/** The name for a command that is to be copied. */
+/** Returns the entry's name for use in a suggested command line. */
 export function nameOf({ hub }: OpenHub, entry: Pick<Entry, 'kind' | 'id'>): string {
   return entryName(hub.entries, entry)
 }
 
-/** `or-copy` is for commands that only read: see `team-copies.ts`. */
+/** Read-only commands pass `or-copy` to accept the team's copy of a shared entry. See `team-copies.ts`. */
 type Wanted = 'original' | 'or-copy'
 
-/** @throws {CommandError | VaultError} */
+/**
+ * Returns the entry with this name, or throws an error that suggests a similar name.
+ * @throws {CommandError | VaultError}
+ */
 export async function findEntry(session: Session, name: string, wanted?: Wanted): Promise<Entry> {
   const found = await entryNamed(session, name, wanted)
   if (found !== undefined) return found
@@ -79,12 +85,15 @@ export async function findEntry(session: Session, name: string, wanted?: Wanted)
   const { id } = parseName(name)
   const ids = known.map((one) => one.id)
   const nearest = nearestWord(id, ids) ?? ids.find((one) => id.length > 2 && one.includes(id))
-  throw new CommandError('entry-unknown', `there is no entry ${visible(name)} in ${session.environment}`, {
-    hint: nearest === undefined ? '`plenum list` shows what there is' : `did you mean ${visible(nearest)}?`,
+  throw new CommandError('entry-unknown', `entry ${visible(name)} not found in ${session.environment}`, {
+    hint: nearest === undefined ? 'run `plenum list` to see all entries' : `did you mean ${visible(nearest)}?`,
   })
 }
 
-/** Also finds one that is deleted, or only declared. @throws {CommandError | VaultError} */
+/**
+ * Returns the entry with this name, even if it is deleted or declared but not yet in Vault.
+ * @throws {CommandError | VaultError}
+ */
 export async function entryNamed(
   session: Session,
   name: string,
@@ -97,7 +106,7 @@ export async function entryNamed(
   if (declared !== undefined) {
     const stored = await unlessDenied(() => readSecretVersions(client, mount, declared.path, signal))
     if (stored !== 'hidden') return declaredEntry(declared, stored)
-    // A team may have an entry of its own under an id that another team declares.
+    // A team may have its own entry with the same ID as an entry that another team declares.
     const own = hub.teams === 'apart' ? await undeclaredNamed(session, [declared.kind], id) : undefined
     if (own !== undefined && isLive(own.stored)) return own
     await requireCurrentCheckout(session)
@@ -106,9 +115,9 @@ export async function entryNamed(
     if (wanted === 'or-copy') return copy
     throw new CommandError(
       'entry-denied',
-      `${titleOf(declared)} belongs to project ${declared.project}, which shares it for reading`,
+      `${titleOf(declared)} belongs to project ${declared.project}, which shares it read-only`,
       {
-        hint: `\`plenum show ${nameOf(session, declared)}\` shows your team's copy; this command needs a role in ${declared.project}`,
+        hint: `this command requires a role in project ${declared.project}. To see your team's copy, run \`plenum show ${nameOf(session, declared)}\``,
       },
     )
   }
@@ -117,7 +126,7 @@ export async function entryNamed(
 
 async function undeclaredNamed(session: Session, kinds: readonly Kind[], id: string): Promise<Entry | undefined> {
   const { hub, client, mount, signal } = session
-  const look = (path: string) => unlessDenied(() => readSecretVersions(client, mount, path, signal))
+  const readVersions = (path: string) => unlessDenied(() => readSecretVersions(client, mount, path, signal))
   if (id.split('/').some((part) => ['', '.', '..'].includes(part))) return undefined
   const teams = [undefined, ...teamFolders(hub)]
   const paths = kinds.flatMap((one) =>
@@ -126,7 +135,7 @@ async function undeclaredNamed(session: Session, kinds: readonly Kind[], id: str
       : teams.map((team) => objectPath(hub.vault, one, id, team)),
   )
   const found = await mapBounded(paths, client.pace, async (path) => {
-    const stored = await look(path)
+    const stored = await readVersions(path)
     return stored === 'hidden' || stored === undefined
       ? []
       : undeclaredEntry(hub, path, stored).filter((one) => one.id === id)
@@ -135,7 +144,7 @@ async function undeclaredNamed(session: Session, kinds: readonly Kind[], id: str
   return theOnly(newestFirst.filter(({ stored }) => isLive(stored))) ?? newestFirst[0]
 }
 
-/** The error for an entry that has no value in Vault. */
+/** Returns the error for an entry that has no value in Vault. */
 export function missing(session: Session, entry: Entry): CommandError {
   const { kind, stored, declared } = entry
   const name = nameOf(session, entry)
@@ -144,19 +153,22 @@ export function missing(session: Session, entry: Entry): CommandError {
   const isDeleted = stored?.versions.at(-1)?.destroyed === false
   return new CommandError(
     'entry-missing',
-    `${titleOf(entry)} is ${isDeleted ? 'deleted' : 'not'} in the Vault of ${session.environment}`,
+    `${titleOf(entry)} ${isDeleted ? 'is deleted' : 'does not exist'} in Vault (environment ${session.environment})`,
     {
       hint: isDeleted
         ? restoreHint(session.hub.entries, entry, stored.currentVersion)
-        : `\`plenum ${writer}\` writes it`,
+        : `run \`plenum ${writer}\` to create it`,
     },
   )
 }
 
-/** Returns what is known under an id that is to be written. @throws {CommandError} if it is no id, or has a value. */
+/**
+ * Checks that the ID is available for a new entry, and returns any deleted or declared entry that has it.
+ * @throws {CommandError} if the ID is invalid or already has a value.
+ */
 export async function requireFree(session: Session, kind: Kind, id: string): Promise<Entry | undefined> {
   const finding = kind === 'connection' ? checkConnectionId(id) : checkVariableKey(id)
-  // The hint of a connection repeats the id, which may be a URI in the wrong place.
+  // Do not use the finding's hint: it repeats the ID, which could be a connection URI passed by mistake.
   if (finding?.severity === 'error') throw wrongCall(finding.text, 'use letters, digits, "_", "." and "-"')
   const known = await entryNamed(session, `${kind}:${id}`)
   if (known !== undefined && isLive(known.stored)) throw taken(session, known)
@@ -165,15 +177,19 @@ export async function requireFree(session: Session, kind: Kind, id: string): Pro
 
 export function taken(session: Session, entry: Entry): CommandError {
   const hint = isLive(entry.stored)
-    ? `\`plenum edit ${nameOf(session, entry)}\` changes it`
+    ? `run \`plenum edit ${nameOf(session, entry)}\` to change it`
     : missing(session, entry).hint
-  return new CommandError('entry-exists', `${titleOf(entry)} exists already`, { hint: `${hint}; or choose another id` })
+  return new CommandError('entry-exists', `${titleOf(entry)} already exists`, {
+    hint: `${hint}, or choose a different ID`,
+  })
 }
 
 function theOnly<One extends Pick<Entry, 'kind' | 'id'>>(found: readonly One[]): One | undefined {
   if (found.length < 2) return found[0]
   const names = [...new Set(found.map(({ kind, id }) => visible(`${kind}:${id}`)))]
   const hint =
-    names.length > 1 ? `write ${names.join(' or ')}` : 'several teams have it: declare one as external in its project'
-  throw wrongCall(`${found.length} entries have this id`, hint)
+    names.length > 1
+      ? `specify ${names.join(' or ')}`
+      : 'several teams use this ID: declare the entry you mean as external in its project'
+  throw wrongCall(`ambiguous ID: ${found.length} entries match`, hint)
 }

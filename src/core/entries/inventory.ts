@@ -1,4 +1,7 @@
-/** Reads the metadata of all entries that the token may see, with as few requests as the server and its rights allow. */
+/**
+ * Reads the metadata of all entries that the token may see, using as few requests as the server and the token's
+ * permissions allow.
+ */
 import { placesOf, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { foldersOfProject, isCopy } from '../../hub/index.ts'
@@ -15,25 +18,28 @@ import { type Reading, requireCurrentCheckout } from './refusals.ts'
 import { visibleCopy } from './team-copies.ts'
 import { unlistedPaths } from './undeclared.ts'
 
-/** By path. */
+/** Version metadata by path. */
 type Seen = Map<string, SecretVersions | 'hidden' | undefined>
 
 export interface Survey {
   readonly entries: Entry[]
-  /** The paths that are declared or listed, and whose metadata the token may not read. */
+  /** The declared or listed paths whose metadata the token may not read. */
   readonly hidden: readonly string[]
-  /** The paths that hold copies of shared entries. */
+  /** The paths that contain copies of shared entries. */
   readonly copies: readonly string[]
-  /** The metadata that was read, also of copies, by path. */
+  /** All metadata that was read, including that of copies, by path. */
   readonly stored: ReadonlyMap<string, SecretVersions | undefined>
-  /** Whether the token may list this folder. Elsewhere only declared entries are found. */
+  /** Checks whether the token may list this folder. If not, only the folder's declared entries are found. */
   isListed(folder: string): boolean
 }
 
 interface Narrowing {
-  /** Only the folders of this project, without what other projects declare there. Default: the whole hub. */
+  /**
+   * Limits the survey to this project's folders, excluding entries that other projects declare in them. Default: the
+   * whole hub.
+   */
   readonly project?: string | undefined
-  /** What the caller knows already, by path. It saves the requests for single entries. */
+  /** Metadata that the caller already has, by path. These entries are not requested again individually. */
   readonly known?: ReadonlyMap<string, SecretVersions> | undefined
 }
 
@@ -41,12 +47,15 @@ interface Surveying extends Reading, Pick<Narrowing, 'known'> {
   readonly skipped: ReadonlySet<string>
 }
 
-/** Deleted entries are among them. @throws {CommandError | VaultError} */
+/** Returns all entries that the token may see, including deleted ones. @throws {CommandError | VaultError} */
 export async function readInventory(reading: Reading): Promise<Entry[]> {
   return (await surveyEntries(reading)).entries
 }
 
-/** The inventory, and what may be missing from it. @throws {CommandError | VaultError} */
+/**
+ * Returns the visible entries, along with the paths and folders that the token could not read.
+ * @throws {CommandError | VaultError}
+ */
 export async function surveyEntries(given: Reading, { project, known }: Narrowing = {}): Promise<Survey> {
   const { hub } = given
   const skipped = new Set(hub.entries.flatMap((one) => ((project ?? one.project) === one.project ? [] : one.path)))
@@ -85,8 +94,8 @@ export async function surveyEntries(given: Reading, { project, known }: Narrowin
     if (stored !== 'hidden') seen.set(path, stored)
   const shown = new Map([...seen].flatMap(([path, stored]) => (stored === 'hidden' ? [] : [[path, stored] as const])))
   if (listed.length === 0 && shown.size === 0)
-    throw new CommandError('entry-denied', `this token may see nothing of hub ${hub.name}`, {
-      hint: "ask the hub's operator for access; if the token has ended, sign in again",
+    throw new CommandError('entry-denied', `this token may not see any entries of hub ${hub.name}`, {
+      hint: "ask the hub's operator for access, or log in again if the token has expired",
     })
   const entries = [
     ...hub.entries
@@ -101,11 +110,15 @@ export async function surveyEntries(given: Reading, { project, known }: Narrowin
   return { entries, hidden, copies, stored: shown, isListed: (folder) => isListed(`${folder}/`) }
 }
 
-/** For commands that only read: a copy stands in for each shared entry that is hidden. @throws {CommandError | VaultError} */
+/**
+ * Like `surveyEntries`, but substitutes the team's copy for each shared entry that the token may not see. Only for
+ * read-only commands.
+ * @throws {CommandError | VaultError}
+ */
 export async function surveyWithCopies(reading: Reading): Promise<Survey> {
   const survey = await surveyEntries(reading)
   const hidden = new Set(survey.hidden)
-  // A team's own entry hides a shared one with the same id from its DAGs.
+  // If a team has its own entry with the same ID, its DAGs get that entry instead of the shared one.
   const own = new Set(survey.entries.flatMap(({ kind, id, stored }) => (isLive(stored) ? `${kind}:${id}` : [])))
   const originals = reading.hub.entries.filter(({ kind, id, path }) => hidden.has(path) && !own.has(`${kind}:${id}`))
   const found = await mapBounded(originals, reading.client.pace, (one) => visibleCopy(reading, one))
@@ -118,7 +131,10 @@ export async function surveyWithCopies(reading: Reading): Promise<Survey> {
   }
 }
 
-/** How a server refuses one list with all metadata, although it may give names and single entries. */
+/**
+ * Error codes with which a server may reject a list that includes metadata, even though it allows listing names and
+ * reading single entries.
+ */
 const NO_DETAILS: readonly string[] = [
   'vault-denied',
   'vault-not-found',
@@ -131,7 +147,7 @@ async function readFolder(reading: Surveying, folder: string): Promise<Seen> {
   const { hub, client, signal } = reading
   try {
     const detailed = await listSecretVersions(client, hub.vault.mount, folder, signal)
-    // A server without this list may answer as for an empty folder.
+    // A server that does not support this list may respond as if the folder were empty.
     if (detailed.size > 0) return detailed
   } catch (error) {
     if (!(error instanceof VaultError) || !NO_DETAILS.includes(error.code)) throw error

@@ -1,4 +1,4 @@
-/** Keeps a value from going to the wrong team where two teams have an entry with the same id. */
+/** Prevents a value from being written to the wrong team's entry when two teams use the same ID. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -9,8 +9,9 @@ import { type Entry, isLive, titleOf } from './entry.ts'
 import type { Session } from './find.ts'
 
 /**
- * A team can declare the id of an entry that another team has not declared, and would then get the next value that is
- * typed for that id. A token that may change only one of the two cannot mean the other.
+ * Throws if the token could write to more than one team's entry with this ID. Otherwise, a team could declare the ID of
+ * another team's undeclared entry and receive the next value entered for it. There is no ambiguity if the token may
+ * write only one of the entries.
  * @throws {CommandError | VaultError}
  */
 export async function requireOneOwner({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
@@ -19,7 +20,8 @@ export async function requireOneOwner({ hub, client, mount, signal }: Session, e
   const paths = teamFolders(hub)
     .map((team) => objectPath(hub.vault, kind, id, team))
     .filter((path) => path !== entry.path)
-  // A team's pipeline may write its copies, but never a whole folder of another team.
+  // Test a path under the entry instead of the entry itself: a team's pipeline may write its copies in another team's
+  // folder, but never that whole folder.
   const beside = (path: string): string => `${mount}/data/${path}/any`
   const may = await rightsOn(client, paths.map(beside), signal)
   const open = paths.filter((path) => may(beside(path), 'create', 'update', 'patch') !== false)
@@ -29,7 +31,11 @@ export async function requireOneOwner({ hub, client, mount, signal }: Session, e
   })
   const [other] = found.flat()
   if (other === undefined) return
-  throw new CommandError('entry-ambiguous', visible(`${titleOf(entry)} is at ${entry.path}, and another at ${other}`), {
-    hint: "use the web UI or the team's own login; or give the declared one another id with `plenum rename`",
-  })
+  throw new CommandError(
+    'entry-ambiguous',
+    visible(`${titleOf(entry)} is ambiguous: it exists at both ${entry.path} and ${other}`),
+    {
+      hint: "use the web UI or the team's own login, or change the declared entry's ID with `plenum rename`",
+    },
+  )
 }

@@ -1,7 +1,7 @@
 /**
- * Explains why Vault refuses a login an entry.
+ * Builds errors that explain why Vault denied a login access to an entry.
  *
- * Invariant: no refusal advises a role that the login has.
+ * Invariant: an error never suggests requesting a role that the login already has.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -19,7 +19,7 @@ export interface Reading {
 type Action = 'see' | 'read' | 'write'
 
 const NEEDED: Readonly<Record<Action, { readonly roles: readonly Grant['right'][]; readonly text: string }>> = {
-  see: { roles: ['review', 'read', 'replace', 'edit'], text: 'the review role or any other' },
+  see: { roles: ['review', 'read', 'replace', 'edit'], text: 'any role (review is enough)' },
   read: { roles: ['read', 'edit'], text: 'the read or edit role' },
   write: { roles: ['replace', 'edit'], text: 'the edit or replace role' },
 }
@@ -27,25 +27,25 @@ const NEEDED: Readonly<Record<Action, { readonly roles: readonly Grant['right'][
 export const NOT_COVERED_HINT =
   "pull the latest plenum.yaml; if it is up to date, ask the hub's operator to run `plenum apply`"
 
-/** An export can be refused thousands of entries, so a client's token is looked up once. */
+/** Caches each client's token policies, because an export may be denied access to thousands of entries. */
 const policiesOf = new WeakMap<VaultClient, Promise<readonly string[] | 'hidden'>>()
 
-/** The roles that `plenum people` gave the login. None if it has expired. */
+/** Returns the roles that `plenum people` granted to the login. Empty if the login has expired. */
 export async function readGrants({ hub, client, signal }: Reading): Promise<Grant[]> {
-  const asked = policiesOf.get(client) ?? unlessDenied(async () => (await lookupSelf(client, signal)).policies)
-  policiesOf.set(client, asked)
-  const policies = await asked
+  const lookup = policiesOf.get(client) ?? unlessDenied(async () => (await lookupSelf(client, signal)).policies)
+  policiesOf.set(client, lookup)
+  const policies = await lookup
   return policies === 'hidden' ? [] : grantsOf(hub).filter((grant) => policies.includes(grantPolicy(hub, grant)))
 }
 
-/** The login's role that allows this in the project, if it has one. @throws {VaultError} */
+/** Returns the login's role that allows the action in the project, if it has one. @throws {VaultError} */
 export async function roleFor(reading: Reading, project: string | undefined, what: Action): Promise<Grant | undefined> {
   return (await readGrants(reading)).find(
     (grant) => NEEDED[what].roles.includes(grant.right) && (grant.project ?? project) === project,
   )
 }
 
-/** Those of these hidden entries that are in a project where the login has a role. @throws {VaultError} */
+/** Filters hidden entries to those in projects where the login has a role. @throws {VaultError} */
 export async function inOwnProjects<One extends Pick<Entry, 'project'>>(
   reading: Reading,
   hidden: readonly One[],
@@ -55,8 +55,9 @@ export async function inOwnProjects<One extends Pick<Entry, 'project'>>(
 }
 
 /**
- * Fails for a person whose plenum.yaml has the entries at other paths than Vault, because `teams` has changed. A role in
- * one project may not read the policies that `readLayout` compares, but it may read the project's catalog.
+ * Throws if `teams` in the user's plenum.yaml differs from the applied value, which puts entries at different paths. A
+ * role limited to one project may not read the policies that `readLayout` compares, so the project's catalog is used
+ * for such roles.
  * @throws {CommandError | VaultError}
  */
 export async function requireCurrentCheckout(reading: Reading): Promise<void> {
@@ -70,12 +71,15 @@ export async function requireCurrentCheckout(reading: Reading): Promise<void> {
   if (applied === undefined || (applied === 'apart') === (teams === 'apart')) return
   throw new CommandError(
     'checkout-outdated',
-    `your plenum.yaml is out of date or not applied: it has  teams: ${teams} , but Vault has  teams: ${applied}`,
+    `your plenum.yaml is out of date or not applied: it has \`teams: ${teams}\`, but Vault has \`teams: ${applied}\``,
     { hint: NOT_COVERED_HINT },
   )
 }
 
-/** The error for an entry that Vault has refused. @throws {CommandError} if the checkout is the cause. */
+/**
+ * Returns the error for an entry to which Vault denied access.
+ * @throws {CommandError} if the cause is an outdated checkout.
+ */
 export async function denied(
   reading: Reading,
   entry: Pick<Entry, 'kind' | 'id' | 'project'>,
@@ -87,11 +91,11 @@ export async function denied(
   if (held !== undefined) {
     await requireCurrentCheckout(reading)
     return new CommandError('entry-denied', message, {
-      hint: `your ${held.right} role in ${where(held.project)} does not cover its path: ${NOT_COVERED_HINT}`,
+      hint: `your ${held.right} role in ${where(held.project)} does not cover this entry's path: ${NOT_COVERED_HINT}`,
     })
   }
   const owner = reading.hub.projects.find(({ name }) => name === entry.project)?.owner ?? "the hub's operator"
   return new CommandError('entry-denied', message, {
-    hint: `ask ${owner} for ${NEEDED[what].text} in ${where(entry.project)}; \`plenum whoami\` shows your roles, and whether your login has expired`,
+    hint: `ask ${owner} for ${NEEDED[what].text} in ${where(entry.project)}. Run \`plenum whoami\` to see your roles and whether your login has expired`,
   })
 }

@@ -1,8 +1,9 @@
 /**
- * The way of every change to one entry: say what changes without a value, ask, write the files, then Vault.
+ * The steps of every change to a single entry: describe the change without showing values, ask for confirmation, write
+ * the files, then write to Vault.
  *
- * Invariant: files and Vault change together. If Vault refuses, the files are put back. If its answer is lost they stay,
- * so that the next apply finishes the change.
+ * Invariant: the files and Vault change together. If Vault rejects the write, the files are restored. If Vault's
+ * response is lost, the files keep the change, so that the next apply completes it.
  */
 import { rightsOn } from '../apply/index.ts'
 import { accessOf, HUB, type Hub, isCopy, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
@@ -30,49 +31,52 @@ export interface EntryReview {
   readonly id: string
   readonly newId?: string
   readonly environment: string
-  /** The version that the change follows, or 0. */
+  /** The entry's current version, which the change is based on. 0 if it has none. */
   readonly follows: number
-  /** `place` says where else than in Vault the field changes. */
+  /** The changed fields. `place` describes where a field is changed in addition to Vault, such as a file. */
   readonly fields: readonly {
     readonly name: string
     readonly change: 'added' | 'changed' | 'removed'
     readonly place: string | null
   }[]
   readonly files: readonly string[]
-  /** What else follows from it. */
+  /** Warnings and side effects of the change. */
   readonly notes: readonly string[]
-  /** The command that takes it back. */
+  /** The command that undoes the change. */
   readonly undo: string | null
 }
 
 export interface ChangeOptions extends EntryOptions {
-  /** Only called if something would change. */
+  /** Asks for confirmation. Called only if something would change. */
   readonly approve: (review: EntryReview) => Promise<boolean>
 }
 
 export interface EntryChanged extends EntryReview {
   readonly status: 'saved' | 'unchanged' | 'declined'
-  /** The newest version afterwards. */
+  /** The entry's newest version after the change. */
   readonly version: number
-  /** What failed after the change was saved, and is left to an apply. */
+  /** Errors from steps that ran after the change was saved. The next apply completes those steps. */
   readonly unfinished: readonly string[]
 }
 
 interface Proposal extends Pick<EntryReview, 'action' | 'newId' | 'fields' | 'notes' | 'undo'> {
   readonly entry: Entry
-  /** Where a rename puts it. */
+  /** The entry's new path, for a rename. */
   readonly newPath?: string
   readonly edits: FileEdits
-  /** Makes the change in Vault, and returns the newest version. Undefined when all is as it was asked for. */
+  /** Makes the change in Vault and returns the newest version. Undefined if there is nothing to change. */
   readonly save: (() => Promise<number>) | undefined
-  /** The steps that follow: marks and copies. */
+  /** Returns the steps to run after saving: updating the marks and the copies. */
   readonly finish: (version: number) => readonly (() => Promise<void>)[]
 }
 
-/** @throws {CommandError | ProblemsError | VaultError} */
+/**
+ * Asks for approval of a change, then saves it to the files and to Vault.
+ * @throws {CommandError | ProblemsError | VaultError}
+ */
 export async function propose(
   session: Session,
-  { entry, newPath, edits, save, finish, ...said }: Proposal,
+  { entry, newPath, edits, save, finish, ...summary }: Proposal,
   { approve }: ChangeOptions,
 ): Promise<EntryChanged> {
   const { hub } = edits.result()
@@ -81,13 +85,13 @@ export async function propose(
     id: entry.id,
     environment: session.environment,
     follows: versionOf(entry),
-    ...said,
+    ...summary,
     files: edits.paths.map((path) => shown(path)),
-    notes: [...new Set([...said.notes, ...commonNotes(session, entry, edits)])],
+    notes: [...new Set([...summary.notes, ...commonNotes(session, entry, edits)])],
   }
   const untouched = { ...review, version: review.follows, undo: null, unfinished: [] }
   if (save === undefined) return { ...untouched, status: 'unchanged' }
-  requireRoomForMarks(entry, said.action)
+  requireRoomForMarks(entry, summary.action)
   if (!(await approve(review))) return { ...untouched, status: 'declined' }
   session.signal.throwIfAborted()
   await withStore(session, entry, requireUnchanged)
@@ -102,11 +106,14 @@ export async function propose(
       unfinished.push(error.message)
     }
   }
-  if (said.action !== 'remove') await warnOfWrittenExpiry(hub, [newPath ?? entry.path], session)
+  if (summary.action !== 'remove') await warnOfWrittenExpiry(hub, [newPath ?? entry.path], session)
   return { ...review, status: 'saved', version, unfinished }
 }
 
-/** Marks are written after the value, where a refusal would leave the change unfinished. */
+/**
+ * Throws if Vault would reject the entry's marks. Marks are written after the value, so a rejection at that point would
+ * leave the change incomplete.
+ */
 function requireRoomForMarks(entry: Entry, action: EntryReview['action']): void {
   if (action === 'remove') return
   const present = entry.stored?.customMetadata ?? {}
@@ -118,18 +125,25 @@ function requireRoomForMarks(entry: Entry, action: EntryReview['action']): void 
     throw new CommandError('vault-too-large', visible(`${titleOf(entry)}: ${problem}`), { hint: METADATA_HINT })
 }
 
-/** Refuses before anybody has typed a value. @throws {CommandError | VaultError} */
+/**
+ * Throws if the entry cannot be changed. Called before prompting, so that the user does not type a value in vain.
+ * @throws {CommandError | VaultError}
+ */
 export async function requireChangeable({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
   const marks = entry.stored?.customMetadata ?? {}
   if (isMarked(marks) && !isMarkedFor(marks, hub.name))
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} belongs to hub ${visible(marks[HUB] ?? '')}`, {
-      hint: 'change it there',
+      hint: 'change the entry from that hub',
     })
   // The next apply would overwrite the change with the original's value.
   if (isCopy(marks) && isLive(entry.stored))
-    throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} is only a copy at ${visible(entry.path)}`, {
-      hint: 'this plenum.yaml and Vault disagree on where it belongs: update your checkout, or run `plenum apply` first',
-    })
+    throw new CommandError(
+      'entry-decided-elsewhere',
+      `${titleOf(entry)} at ${visible(entry.path)} is a copy, not the original`,
+      {
+        hint: "this plenum.yaml and Vault disagree on the entry's path: update your checkout, or run `plenum apply` first",
+      },
+    )
   const path = `${mount}/data/${entry.path}`
   const may = await rightsOn(client, [path], signal)
   if (may(path, 'create', 'update', 'patch') === false) throw await denied({ hub, client, signal }, entry, 'write')
@@ -143,7 +157,7 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)}: ${misplaced}`, { hint: NOT_MOVED_HINT })
 }
 
-/** One note for each other environment that the edits reach. */
+/** Returns a note for each other environment that the edits affect. */
 export function forOtherEnvironments(session: Session, edits: FileEdits, note: (other: string) => string): string[] {
   const { hub, environment } = session
   if (edits.paths.length === 0) return []
@@ -169,9 +183,10 @@ async function saveWithFiles(edits: FileEdits, save: () => Promise<number>): Pro
       edits.takeBack()
       throw error
     }
-    const files = edits.paths.length === 0 ? '' : '; the files have the change, and `plenum plan` shows what is left'
+    const files =
+      edits.paths.length === 0 ? '' : '. The files were changed, and `plenum plan` shows what remains to be applied'
     throw new CommandError(error.code, error.message, {
-      hint: `whether Vault has saved it is not known: look at its history${files}`,
+      hint: `Vault may or may not have saved the change: check the entry's history${files}`,
       cause: error,
     })
   }
@@ -181,9 +196,9 @@ function commonNotes(session: Session, { stored }: Entry, edits: FileEdits): str
   const { hub, target, environment } = session
   const notes =
     stored?.customMetadata[SOURCE] === 'sync'
-      ? ["sync brought it from Airflow's database, whose row stays as it is"]
+      ? ["this entry was synced from Airflow's database, and its row in the database will not be changed"]
       : []
-  // An adoption with a compose service leaves the embedded store behind, which Airflow does not read.
+  // After `plenum adopt` adds a compose service, the embedded store still exists, but Airflow does not read from it.
   if (
     hub.environments.get('compose')?.kind === 'remote' &&
     target.kind === 'embedded' &&
@@ -191,7 +206,7 @@ function commonNotes(session: Session, { stored }: Entry, edits: FileEdits): str
     target.listen === undefined
   )
     notes.push(
-      `Airflow's containers read the environment compose, not ${environment}: add -e compose to change what they get`,
+      `Airflow's containers use the \`compose\` environment, not ${environment}: pass -e compose to change their values`,
     )
   return [...notes, ...policyNotes(session, edits)]
 }
@@ -200,5 +215,5 @@ export function policyNotes({ hub, target }: Session, edits: FileEdits): string[
   if (!edits.changesDeclarations) return []
   const before = accessOf(hub, target).policies
   const changed = [...accessOf(edits.result().hub, target).policies].filter(([name, text]) => before.get(name) !== text)
-  return changed.map(([name]) => `policy ${name} has to follow: run \`plenum apply\` afterwards`)
+  return changed.map(([name]) => `policy ${name} must also be updated: run \`plenum apply\` afterwards`)
 }

@@ -6,7 +6,7 @@ import type { Entry } from './entry.ts'
 
 type Known = Pick<Entry, 'kind' | 'id' | 'declared'>
 
-/** The type of a connection, or `''` where it is not known. */
+/** Returns a connection's type, or `''` if it is unknown. */
 export function typeOf({ declared }: Known, fields: Values): string {
   const stored = fields.get('conn_type')
   if (stored !== undefined && stored !== UNREAD) return textOf(stored).reveal()

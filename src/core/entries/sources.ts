@@ -1,16 +1,16 @@
 /**
- * Carries new values of a declared entry to the places that decide them, so that the next apply agrees with Vault.
+ * Writes a declared entry's new values to their sources, so that the next apply agrees with Vault.
  *
  * | the field is         | its new value goes to                                                      |
  * |----------------------|----------------------------------------------------------------------------|
- * | written out, or new  | plenum.yaml; a secret goes to Vault alone, and the file gets a `prompt`    |
- * | `env`                | the file of `env_files`                                                    |
- * | `generate`, `prompt` | Vault alone                                                                |
- * | `file`, `vault`      | nowhere: it is refused                                                     |
+ * | a literal, or new    | plenum.yaml; a secret goes only to Vault, and the file gets a `prompt`     |
+ * | `env`                | a file in `env_files`                                                      |
+ * | `generate`, `prompt` | only Vault                                                                 |
+ * | `file`, `vault`      | nowhere: the change is rejected                                            |
  *
- * A field that the environment overrides is changed in its override.
+ * If the environment overrides a field, the override is changed.
  *
- * Invariant: the edited files are read again, and have to give exactly the new values.
+ * Invariant: the edited files are parsed again and must yield exactly the new values.
  */
 import { formatConnectionUri, isJsonObject, parseConnectionJson, parseJsonText } from '../../airflow/index.ts'
 import {
@@ -45,15 +45,18 @@ export interface SourceChange {
   readonly declared: DeclaredEntry
   /** The type of a connection. */
   readonly type: string
-  /** Gets what the person should know. */
+  /** Collects notes to show to the user. */
   readonly notes: string[]
 }
 
-/** Returns where each field was changed. @throws {CommandError | ProblemsError} */
+/**
+ * Edits the source of each changed field, and returns a description of each source by field name.
+ * @throws {CommandError | ProblemsError}
+ */
 export function changeSources(change: SourceChange, changes: Changes): Map<string, string> {
   const { open, edits, declared } = change
   const due = [...changes].filter(([field, value]) => !agrees(open, declared, field, value))
-  // What is removed goes first, because a new field may lie below it.
+  // Apply removals first, because a new field may be nested under a removed one.
   due.sort(([, a], [, b]) => Number(a !== undefined) - Number(b !== undefined))
   const inUri = new Map(due.filter(([field]) => deciderOf(declared, field) !== field))
   const uriPlace = inUri.size === 0 ? '' : changeUri(change, inUri)
@@ -69,7 +72,7 @@ export function changeSources(change: SourceChange, changes: Changes): Map<strin
   if (wrong !== undefined || String(now?.sharedWith) !== String(declared.sharedWith))
     throw notEditable(
       edits.paths[0] ?? declared.at.file,
-      `${visible(wrong?.[0] ?? 'the entry')} would not read back as it was entered`,
+      `${visible(wrong?.[0] ?? 'the entry')} would not be parsed back to the value you entered`,
     )
   return places
 }
@@ -78,7 +81,10 @@ export function declarationIn({ hub }: OpenHub, { kind, id }: Pick<Entry, 'kind'
   return hub.entries.find((one) => one.kind === kind && one.id === id)
 }
 
-/** Whether an apply would leave this value, or the absence of one, as it is. */
+/**
+ * Checks whether an apply would leave the field unchanged if it had this value. `undefined` means that the field is
+ * absent.
+ */
 export function agrees(open: OpenHub, declared: DeclaredEntry, field: string, value: Value | undefined): boolean {
   const resolved = resolveOne(open, declared, field)
   const wanted = resolved?.get(field)
@@ -86,7 +92,10 @@ export function agrees(open: OpenHub, declared: DeclaredEntry, field: string, va
   return wanted.kind === 'value' ? isSame(wanted.value, value) : wanted.kind === 'keep' && value !== undefined
 }
 
-/** Follows the one reference that decides a field. Undefined when it leads nowhere, which is no obstacle to setting it. */
+/**
+ * Resolves only the reference that defines `field`. Returns undefined if the reference is broken, which does not
+ * prevent setting the field.
+ */
 export function resolveOne(
   open: OpenHub,
   declared: DeclaredEntry,
@@ -101,7 +110,7 @@ export function resolveOne(
   }
 }
 
-/** The keys from the top of its file to the value of a field. */
+/** Returns the YAML key path from the root of the file to the field's value. */
 export function fieldKeys(hub: Hub, text: string, declared: DeclaredEntry, field: string): string[] {
   const { keys } = decidingPath(hub, declared, field)
   return [...keys, ...valuePath(declared, writtenAt(text, keys) ?? null, field)]
@@ -120,7 +129,7 @@ function changeUri(change: SourceChange, changes: Changes): string {
     mayPublish(declaredEntry(declared, undefined), type, name, value),
   )
   if (!isPublic && declared.fields.get(URI_FIELD)?.kind === 'literal')
-    throw notEditable(declared.at.file, 'its uri may not hold a secret, and has to become  uri: { env: NAME }')
+    throw notEditable(declared.at.file, 'a literal uri must not contain a secret, so change it to `uri: { env: NAME }`')
   const uri = formatConnectionUri(parseConnectionJson(declared.id, textOf(assembleData('connection', fields))))
   return changeSource(change, URI_FIELD, uri, isPublic)
 }
@@ -154,10 +163,13 @@ function changeSource(
       : setValue(text, outer, { prompt: `${field} of ${declared.id}` })
   })
   const place = isOverridden(declared, field) ? `${shown(file)} (overrides of ${open.environment})` : shown(file)
-  return isPublic ? place : `Vault alone; ${place} gets { prompt: … }`
+  return isPublic ? place : `Vault only (${place} gets { prompt: … })`
 }
 
-/** A variable that is written as a number or a mapping stays so, where that gives the same text. */
+/**
+ * Returns the value to write to YAML. A variable that was written as a number or a mapping keeps that type if it
+ * serializes to the same string.
+ */
 function literalOf({ kind }: DeclaredEntry, value: Value, old: Json | undefined): Json {
   const clear = JSON.parse(exactJsonText(value.reveal())) as Json
   if (kind !== 'variable' || typeof old === 'string' || typeof clear !== 'string') return clear
@@ -165,9 +177,9 @@ function literalOf({ kind }: DeclaredEntry, value: Value, old: Json | undefined)
   return typeof parsed === typeof old && JSON.stringify(parsed) === clear ? parsed : clear
 }
 
-/** Also removes the mappings inside of the entry that would be left empty. */
+/** Removes the key, and any mappings inside the entry that become empty as a result. */
 function without(text: string, keys: readonly string[], entryDepth: number, declared: DeclaredEntry): string {
-  // Without its override, the field would have the value that the project declares.
+  // Set the override to null, because deleting it would restore the value that the project declares.
   if (declared.override?.parts?.get(joinFieldPath(keys.slice(entryDepth))) === true) return setValue(text, keys, null)
   const above = keys.slice(0, -1)
   const around = writtenAt(text, above)

@@ -1,4 +1,4 @@
-/** Sums an entry up without a value: where its fields come from, its version, and what needs somebody. Pure. */
+/** Summarizes an entry without its values: the sources of its fields, its version and any problems. Pure. */
 import { relative } from 'node:path'
 import {
   describeReference,
@@ -21,18 +21,21 @@ export interface EntrySummary extends Omit<Authorship, 'writtenAt'> {
   readonly project: string | null
   readonly path: string
   readonly isDeclared: boolean
-  /** Set if it was created in the web UI and `plenum declare` has yet to declare it. That is no problem. */
+  /**
+   * Set if the entry was created in the web UI and `plenum declare` has not declared it yet. This does not count as a
+   * problem.
+   */
   readonly awaitsDeclaration?: true
-  /** `plenum.yaml`, `$NAME`, `generated`, `Vault` and so on, each once. */
+  /** The distinct sources of the fields, such as `plenum.yaml`, `$NAME`, `generated` or `Vault`. */
   readonly sources: readonly string[]
   readonly version: number | null
   /** ISO 8601. */
   readonly writtenAt: string | null
-  /** What needs somebody. */
+  /** A problem that needs attention, or null. */
   readonly problem: string | null
 }
 
-/** `loss` is why Airflow would not get it. */
+/** Returns the entry's summary. `loss` is the reason why Airflow cannot read the entry, if any. */
 export function summaryOf(
   hub: Hub,
   entry: Entry,
@@ -54,7 +57,7 @@ export function summaryOf(
     sources: [...new Set(fields.map((field) => sourceOf(hub, entry, field)))],
     version: newest?.version ?? null,
     ...(stored && newest ? authorshipOf(stored, newest, identify) : { writtenAt: null, ...identify({}) }),
-    problem: loss === undefined ? problemOf(hub, entry) : `Airflow does not get it: ${loss}`,
+    problem: loss === undefined ? problemOf(hub, entry) : `Airflow cannot read this entry: ${loss}`,
   }
 }
 
@@ -67,7 +70,7 @@ export function sourceOf(hub: Hub, { declared, stored }: Entry, field: string): 
   return declared.at.file === hub.file ? 'plenum.yaml' : relative(hub.folder, declared.at.file)
 }
 
-/** Whether an apply deletes the entry unless it is declared. */
+/** Checks whether an apply would delete the entry if it is not declared. */
 export function needsDeclaration(hub: Hub, { stored }: Entry): boolean {
   return stored !== undefined && isMarkedFor(stored.customMetadata, hub.name) && !isBroughtIn(stored.customMetadata)
 }
@@ -77,7 +80,7 @@ function problemOf(hub: Hub, entry: Entry): string | null {
   if (!isLive(stored)) return stored === undefined ? 'missing in Vault' : 'deleted in Vault'
   const expiry = expiresAt(stored)
   const problems = [
-    declared === undefined && needsDeclaration(hub, entry) && 'not declared: the next apply deletes it',
+    declared === undefined && needsDeclaration(hub, entry) && 'not declared: the next apply will delete it',
     declared?.external === false &&
       !isInSync(stored) &&
       (wasApplied(stored?.customMetadata ?? {}) ? 'changed in Vault since the last apply' : 'not applied yet'),

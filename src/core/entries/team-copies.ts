@@ -1,6 +1,7 @@
 /**
- * With `teams: apart`, a team may not see the original of an entry that is shared with it. Commands that only read use
- * the team's copy instead, as its DAGs do. Such an entry has the path and the versions of the copy, so never write to it.
+ * With `teams: apart`, a team may not read the original of an entry that is shared with it. Read-only commands use the
+ * team's copy instead, as its DAGs do. The resulting `Entry` has the copy's path and versions, and must never be
+ * written to.
  */
 import {
   type DeclaredEntry,
@@ -16,7 +17,7 @@ import { locate, placesOf, unlessDenied } from '../apply/index.ts'
 import { declaredEntry, type Entry, isLive } from './entry.ts'
 import type { Reading } from './refusals.ts'
 
-/** Undefined if the login may see no copy. @throws {VaultError} */
+/** Returns a copy of the shared entry that the login may see, or undefined if there is none. @throws {VaultError} */
 export async function visibleCopy(
   { hub, client, signal }: Reading,
   declared: DeclaredEntry,
@@ -32,7 +33,10 @@ export async function visibleCopy(
   return absent
 }
 
-/** The project whose tasks read the entry at this path. Undefined for the folder that all teams read. */
+/**
+ * Returns the project whose tasks read the entry at this path, or undefined if the path is in the folder that all teams
+ * read.
+ */
 export function projectReading(hub: Hub, { project, path, declared }: Entry): string | undefined {
   if (declared === undefined || declared.path === path) return project
   return projectNamed(hub, locate(placesOf(hub, teamFolders(hub)), path)?.team)
@@ -42,7 +46,10 @@ export function isSharedWith({ project: owner, sharedWith = [] }: DeclaredEntry,
   return owner !== project && (sharedWith === 'all' || sharedWith.includes(project))
 }
 
-/** What other projects share with this one, at the paths that its tasks read. The versions are not read. */
+/**
+ * Returns the entries that other projects share with `project`, at the paths that its tasks read. Their versions are
+ * not loaded.
+ */
 export function entriesSharedWith(hub: Hub, project: string): Entry[] {
   return hub.entries.flatMap((declared) => {
     if (declared.kind === 'secret' || !isSharedWith(declared, project)) return []

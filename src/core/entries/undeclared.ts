@@ -1,4 +1,7 @@
-/** Finds entries that plenum.yaml does not declare, where a survey of all entries would cost too much or miss them. */
+/**
+ * Finds entries that plenum.yaml does not declare, for cases where surveying all entries would be too slow or would
+ * miss them.
+ */
 import { checkVariableKey } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { parseRecord } from '../../base/json/record.ts'
@@ -12,7 +15,7 @@ import { parseChangeList } from '../store/index.ts'
 import { type Entry, isLive, undeclaredEntry } from './entry.ts'
 import { readGrants, type Reading } from './refusals.ts'
 
-/** The entries that were created in the web UI and are not declared yet, as far as the login sees. @throws {VaultError} */
+/** Returns the visible entries that were created in the web UI and are not declared yet. @throws {VaultError} */
 export async function awaitingDeclaration(reading: Reading): Promise<Entry[]> {
   const { hub, client, signal } = reading
   const { mount } = hub.vault
@@ -38,8 +41,9 @@ export async function awaitingDeclaration(reading: Reading): Promise<Entry[]> {
 }
 
 /**
- * While teams are together, a person with one project may add entries to the common folders but not list them. The
- * project's index and change list name them. Other people write those, so only paths with the project's prefix count.
+ * Returns the paths in the index and change list of the user's projects. With `teams: together`, a user with a role in
+ * one project may add entries to the common folders but not list them, so this is how they are found. Other users can
+ * write the index and change list, so only paths with the project's prefix are accepted.
  * @throws {VaultError}
  */
 export async function unlistedPaths(reading: Reading): Promise<string[]> {

@@ -1,4 +1,4 @@
-/** Checks the values that somebody enters for an entry, before they are written. Pure. */
+/** Checks the values that a user enters for an entry before they are written. Pure. */
 import { dropsFernetKey } from '../../airflow/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -7,7 +7,7 @@ import { FERNET_KEY_WARNINGS } from '../../hub/value-problems.ts'
 import { differences, UNREAD, type Values } from './content.ts'
 import type { Entry } from './entry.ts'
 
-/** Returns the warnings about the fields that change. @throws {CommandError} for a value that cannot work */
+/** Returns warnings about the changed fields. @throws {CommandError} if a value is invalid */
 export function checkValues(entry: Entry, before: Values, after: Values): string[] {
   const problems = problemsOfChange(entry, before, after)
   const error = problems.find(({ severity }) => severity === 'error')
@@ -15,7 +15,7 @@ export function checkValues(entry: Entry, before: Values, after: Values): string
   return problems.map(noteOf)
 }
 
-/** Refuses nothing, so that every older version can be restored. */
+/** Like `checkValues`, but returns errors as warnings, so that any older version can be restored. */
 export function valueWarnings(entry: Entry, before: Values, after: Values): string[] {
   return problemsOfChange(entry, before, after).map(noteOf)
 }
@@ -27,7 +27,7 @@ export function fernetKeyWarnings({ declared }: Entry, before: Values, after: Va
   return [...FERNET_KEY_WARNINGS]
 }
 
-/** Names the `prompt` fields that are still to be set. `name` is the entry as commands take it. */
+/** Returns a warning for each `prompt` field that has no value yet. `name` is the entry's name on the command line. */
 export function unansweredWarnings({ declared }: Entry, name: string, after: Values): string[] {
   const isSet = (field: string) => [...after.keys()].some((one) => `${one}.`.startsWith(`${field}.`))
   return [...(declared?.fields ?? [])]

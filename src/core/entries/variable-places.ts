@@ -1,10 +1,12 @@
-/** Names the places that keep the old value of an `env` reference after this checkout has the new one. Pure. */
+/**
+ * Lists the locations that still have the old value of an `env` reference after it is changed in this checkout. Pure.
+ */
 import { relative } from 'node:path'
 import { isSampleFile, pipelineName, pipelinesOf, readEnvLayers } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { Entry } from './entry.ts'
 
-/** `except` are the files that get the new value. */
+/** Returns the locations as a phrase for messages. `except` lists the files that get the new value. */
 export function variablePlaces(open: OpenHub, entry: Entry, name: string, except: readonly string[] = []): string {
   const { hub, env, files, environment, target } = open
   const inFiles = readEnvLayers(hub.envFiles, env, files).files.flatMap(({ path, content }) =>

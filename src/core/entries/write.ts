@@ -1,7 +1,8 @@
 /**
- * Connects the commands for one entry to the store: their token may be a person's, and a lost race names the winner.
+ * Writes to the store on behalf of the single-entry commands. These may run with a user's token, and on a conflict they
+ * report who made the other change.
  *
- * Invariant: every write names the version that was reviewed.
+ * Invariant: every write uses check-and-set with the version that was reviewed.
  */
 import { unlessDenied } from '../apply/index.ts'
 import { type CustomMetadata, interruptedHistory, marksOf, SOURCE, writtenVersion } from '../../hub/index.ts'
@@ -32,11 +33,14 @@ import { traceOfNewest, writerOf } from './writers.ts'
 
 export type Write = CopyChange | { readonly kind: 'none' }
 
-/** A write and its marks, as the two steps of a reviewed change. */
+/** The two steps of a reviewed change: writing the value, then writing the marks. */
 interface WriteSteps {
-  /** Returns the version that is the newest afterwards. @throws {CommandError | VaultError} */
+  /** Writes the value and returns the entry's newest version. @throws {CommandError | VaultError} */
   readonly save: () => Promise<number>
-  /** Call it after `save`. Stores the change record, and makes `marks` the rest of the custom metadata if given. */
+  /**
+   * Stores the change record. If `marks` is passed, it replaces the rest of the custom metadata. Call this after
+   * `save`.
+   */
   readonly mark: (marks?: CustomMetadata) => Promise<void>
 }
 
@@ -68,7 +72,7 @@ export async function withStore<T>(
   work: (kv: KvMount, seen: KvState) => Promise<T>,
 ): Promise<T> {
   const { client, mount } = session
-  // plenum.yaml does not have the project of an entry that is being added or renamed.
+  // Record the project explicitly, because an entry that is being added or renamed is not in plenum.yaml yet.
   const onChange = (path: string): void => {
     if (entry.copies?.includes(path) !== true) addWritten(client, path, entry.project)
   }
@@ -83,27 +87,30 @@ export async function withStore<T>(
 
 export function raceLost(session: Session, now: Entry): CommandError {
   const what = isLive(now.stored)
-    ? `${visible(writerOf(traceOfNewest(now.stored)).writtenBy ?? 'somebody')} wrote version ${versionOf(now)} of`
-    : 'somebody deleted'
-  return new CommandError('entry-race', `${what} ${titleOf(now)} meanwhile, so nothing was saved`, {
-    hint: `\`plenum show ${nameOf(session, now)}\` shows it; another try puts your change on top`,
+    ? `${visible(writerOf(traceOfNewest(now.stored)).writtenBy ?? 'another user')} wrote version ${versionOf(now)} of`
+    : 'another user deleted'
+  return new CommandError('entry-race', `${what} ${titleOf(now)} in the meantime, so your change was not saved`, {
+    hint: `run \`plenum show ${nameOf(session, now)}\` to see the current state, then try again to apply your change on top of it`,
   })
 }
 
-/** The marks of an entry that gets its first value. One that only Vault has is never deleted for want of a declaration. */
+/**
+ * Returns the marks for an entry's first version. An entry whose values exist only in Vault is marked so that an apply
+ * never deletes it for being undeclared.
+ */
 export function firstMarks({ hub }: Session, { project = '', declared }: Entry): CustomMetadata {
   const marks = marksOf({ hub: hub.name, project, owner: hub.projects.find(({ name }) => name === project)?.owner })
   return declared?.external === false ? marks : { ...marks, [SOURCE]: 'command' }
 }
 
-/** Makes `marks` the whole custom metadata of the entry, whose newest version is `version` by now. */
+/** Replaces the entry's custom metadata with `marks`. `version` is the entry's current version. */
 export async function mark(session: Session, entry: Entry, version: number, marks: CustomMetadata): Promise<void> {
   await withStore(session, entry, (kv, seen) => writeMarks(kv, { ...seen, version }, () => marks))
 }
 
 /**
- * Leaves out the copies that Vault does not have of an entry that exists. Only an apply shares an entry with a team,
- * because this plenum.yaml may be older than the last one that was applied.
+ * Returns an existing entry with `copies` limited to the copies that exist in Vault. Only an apply may create a copy
+ * for a team, because this plenum.yaml may be older than the one last applied.
  */
 export async function withStoredCopies(session: Session, entry: Entry): Promise<Entry> {
   const { stored, copies = [] } = entry
@@ -117,17 +124,20 @@ export async function withStoredCopies(session: Session, entry: Entry): Promise<
   return { ...entry, copies: kept }
 }
 
-/** One step for each copy, so that one that fails holds up no other. */
+/** Returns a separate step for updating each copy, so that one failure does not block the others. */
 export function copySteps(session: Session, entry: Entry, how: Write): (() => Promise<void>)[] {
   if (how.kind === 'none') return []
   const original = { hub: session.hub.name, path: entry.path }
   return (entry.copies ?? []).map((path) => async () => {
     if (!(await withStore(session, { ...entry, path }, (kv) => copyUpdate(kv, original, path, how)())))
-      throw new CommandError('entry-unfinished', `the copy at ${path} is missing, or somebody else wrote it`)
+      throw new CommandError('entry-unfinished', `the copy at ${path} is missing or was changed by another user`)
   })
 }
 
-/** The copies that an interrupted change has left behind, as far as this token may read them. */
+/**
+ * Returns the paths of copies that an interrupted change left out of date. Copies that this token may not read are
+ * skipped.
+ */
 export async function outdatedCopies(session: Session, entry: Entry, data: SecretData | undefined): Promise<string[]> {
   const outdated: string[] = []
   for (const path of data === undefined ? [] : (entry.copies ?? [])) {
@@ -138,9 +148,9 @@ export async function outdatedCopies(session: Session, entry: Entry, data: Secre
   return outdated
 }
 
-/** @throws {CommandError | VaultError} */
+/** Brings the entry's copies in sync with the original. @throws {CommandError | VaultError} */
 export async function finishCopies(session: Session, entry: Entry): Promise<void> {
   const [left] = await withStore(session, entry, (kv) => syncCopies(kv, session.hub.name, entry))
   if (left !== undefined)
-    throw new CommandError('entry-unfinished', `${visible(left)} was changed by somebody else, or has moved`)
+    throw new CommandError('entry-unfinished', `${visible(left)} was changed by another user or has moved`)
 }

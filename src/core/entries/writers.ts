@@ -1,6 +1,6 @@
 /**
- * Names who wrote or deleted a version, from what Vault has recorded and from the change record. Vault records a token's
- * display name, which is the same for every AppRole role; OpenBao records nothing.
+ * Determines who wrote or deleted a version, using Vault's own record and Plenum's change record. Vault records the
+ * token's display name, which is the same for every AppRole role. OpenBao records nothing.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { attribute, type Attribution } from '../../hub/change-authors.ts'
@@ -11,29 +11,31 @@ import type { SecretVersion, SecretVersions, VaultClient } from '../../vault/ind
 const SAME_COMMAND_MS = 10_000
 
 export interface Writer {
-  /** `role NAME`, a person, or the display name of the token. Null if it is not known. */
+  /** `role NAME`, a user name, or the token's display name. Null if unknown. */
   readonly writtenBy: string | null
   readonly writtenBySource: Attribution['source']
-  /** The writer's entity ID, if Vault's own record names only the auth method. */
+  /** The writer's entity ID. Set if Vault's own record identifies only the auth method. */
   readonly writtenByEntity?: string
-  /** What the writer reported, unchecked by Vault. Null without a change record, as for a write outside Plenum. */
+  /**
+   * The writer's own change record, which Vault does not verify. Null if there is none, as for a write outside Plenum.
+   */
   readonly reported: ChangeRecord | null
 }
 
-/** What is stored about one write or deletion. */
+/** The stored information about one write or deletion. */
 export interface Trace {
   readonly actor?: string | undefined
   readonly entity?: string | undefined
   readonly record?: ChangeRecord | undefined
-  /** The actor is taken from a change record too. */
+  /** Set if `actor` comes from a change record rather than from Vault. */
   readonly isReported?: true
 }
 
-/** Who wrote a version and when, which a rename, move, promotion or restore does not change. */
+/** Who originally wrote a version and when. A rename, move, promotion or restore preserves this information. */
 export interface Authorship extends Writer {
   /** ISO 8601. */
   readonly writtenAt: string
-  /** Set if the version was copied here: by whom, and when. */
+  /** Who copied the version to this path and when. Set only for copied versions. */
   readonly copied?: Writer & { readonly at: string }
 }
 
@@ -42,7 +44,10 @@ export function traceOfWrite({ customMetadata }: SecretVersions, one: SecretVers
   return { actor: one.createdBy, entity: one.createdByEntity, record }
 }
 
-/** The write that first stored a version's value. It is the version's own, unless that was copied. */
+/**
+ * Returns the write that first stored a version's value: the version's own write, or the original write if the version
+ * was copied.
+ */
 export function firstWrite(stored: SecretVersions, one: SecretVersion): { readonly at: number; readonly trace: Trace } {
   const trace = traceOfWrite(stored, one)
   const origin = trace.record?.origin
@@ -63,7 +68,9 @@ export function authorshipOf(
   return { writtenAt: new Date(at).toISOString(), ...identify(trace), ...(copied && { copied }) }
 }
 
-/** Whether one command copied both versions, as far as their writers and times tell. */
+/**
+ * Checks whether two versions appear to have been copied by the same command, based on their writers and timestamps.
+ */
 export function isSameCopy(a: Authorship['copied'], b: Authorship['copied']): boolean {
   if (a === undefined || b === undefined) return false
   const writer = ({ writtenBy, writtenByEntity, reported }: Writer): string =>
@@ -81,7 +88,7 @@ export function traceOfNewest(stored: SecretVersions | undefined): Trace {
   return stored === undefined || newest === undefined ? {} : traceOfWrite(stored, newest)
 }
 
-/** `roles` has the AppRole role of each entity, as far as it is known. */
+/** Identifies the writer of a trace. `roles` maps entity IDs to their AppRole roles, where known. */
 export function writerOf(trace: Trace, roles: ReadonlyMap<string, string | undefined> = new Map()): Writer {
   const entity = unnamedEntity(trace)
   const role = entity === undefined ? undefined : roles.get(entity)
@@ -92,7 +99,10 @@ export function writerOf(trace: Trace, roles: ReadonlyMap<string, string | undef
   return { writtenBy: by, writtenBySource, ...unresolved, reported: trace.record === undefined ? null : record }
 }
 
-/** Returns `writerOf` with the roles that Vault knows for these traces. @throws {VaultError} */
+/**
+ * Looks up the roles of the traces' entities in Vault, and returns a `writerOf` function that uses them.
+ * @throws {VaultError}
+ */
 export async function readWriters(
   { client, signal }: { readonly client: VaultClient; readonly signal: AbortSignal },
   traces: readonly Trace[],
@@ -104,7 +114,10 @@ export async function readWriters(
   return (trace) => writerOf(trace, roles)
 }
 
-/** Other auth methods put the person's name after that of their mount: `userpass-analyst`. */
+/**
+ * Returns the entity ID if the display name does not identify a user. Auth methods other than AppRole append the user
+ * name to the mount name, as in `userpass-analyst`.
+ */
 function unnamedEntity({ actor = '', entity }: Trace): string | undefined {
   return actor.includes('-') && !actor.endsWith('approle') ? undefined : entity
 }

@@ -12,8 +12,9 @@ import type { Session } from '../entries/find.ts'
 import { traceOfNewest } from '../entries/writers.ts'
 
 /**
- * Reads the value only if neither its writer nor an earlier index has described it, so at most once for each version, and
- * never that of another hub. @throws {VaultError}
+ * Returns the index data for an entry's newest version. The value is read only if neither its writer nor an earlier
+ * index has summarized it, so each version is read at most once. Values of other hubs are never read.
+ * @throws {VaultError}
  */
 export async function newestOf(
   { hub, client, mount, signal }: Session,
@@ -37,7 +38,7 @@ export async function newestOf(
     record: record && shortRecord(record, version),
     isMarked: isInSync(stored),
     connection: readSummaryRecord(marks, { version, at }) ?? known?.connection,
-    // A plan refuses what Airflow cannot use.
+    // An applied entry needs no check, because a plan rejects values that Airflow cannot use.
     loss: known?.loss ?? (kind === 'secret' || (isInSync(stored) && declared?.external === false) ? null : known?.loss),
   }
   // A connection that Airflow cannot read may have no summary.
@@ -51,7 +52,10 @@ export async function newestOf(
   return { ...row, connection, loss: loss === undefined ? null : withoutKeyNames(loss) }
 }
 
-/** Field names are most of a record. No list shows those of an origin, or of a first version, which has all fields. */
+/**
+ * Shrinks a change record by dropping the field names that lists never show: those of an origin, and those of a first
+ * version, which sets every field.
+ */
 function shortRecord({ origin, ...record }: ChangeRecord, version: number): ChangeRecord {
   return { ...(version === 1 ? withoutFields(record) : record), ...(origin && { origin: withoutFields(origin) }) }
 }
@@ -61,7 +65,7 @@ function withoutFields<T extends ChangeRecord>(record: T): Omit<T, 'fields' | 'm
   return rest
 }
 
-/** A value that was pasted in the wrong place may have become a key. */
+/** Removes key names from the message, because a secret pasted in the wrong place may have become a key. */
 function withoutKeyNames(loss: string): string {
-  return loss.startsWith('it has the key ') ? 'it has a key that no connection has' : loss
+  return loss.startsWith('it has the key ') ? 'it has a key that is not a valid connection field' : loss
 }

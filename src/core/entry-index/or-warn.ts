@@ -1,10 +1,13 @@
-/** An index is published after work that has succeeded, so no failure of it may fail the command. */
+/**
+ * Turns a failure to publish an index into a warning. Publishing happens after the command's main work has succeeded,
+ * so it must not fail the command.
+ */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
 
-const HINT = 'the web UI shows older data until `plenum apply` publishes it'
+const HINT = 'the web UI will show outdated data until you run `plenum apply`'
 
-/** Undefined after a failure, which is reported unless the command was interrupted. */
+/** Runs `work`. If it fails, returns undefined and warns, unless the command was interrupted. */
 export async function orWarn<T>(
   { observer, signal }: OperationOptions,
   what: string,

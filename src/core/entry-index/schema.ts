@@ -1,11 +1,14 @@
-/** Validates a stored part of an index, which a team's pipeline may have written. Unknown keys are dropped. Pure. */
+/**
+ * Validates a stored part of an index, which is untrusted because a team's pipeline may have written it. Unknown keys
+ * are dropped. Pure.
+ */
 import { z } from 'zod'
 import { parseRecord } from '../../base/json/record.ts'
 import { checkedSummary } from '../../hub/connection-summary.ts'
 import type { EntryIndex } from '../../hub/entry-index.ts'
 import { MAX_PARTS } from '../apply/applied-catalog.ts'
 
-/** Small enough for a `Date`. */
+/** A non-negative integer that is small enough to be a valid `Date`. */
 const whole = z.int().min(0).max(8e15)
 const text = z.string().max(4096)
 
@@ -72,7 +75,7 @@ const PART = z.object({
     .optional(),
 })
 
-/** Undefined for a damaged part, or one of a later format. */
+/** Parses one part of an index. Returns undefined if it is invalid or has a newer format. */
 export function parsePart(json: string): EntryIndex | undefined {
   return PART.safeParse(parseRecord(json)).data as EntryIndex | undefined
 }

@@ -15,7 +15,7 @@ import type { Session } from '../entries/find.ts'
 import { parseChangeList } from '../store/index.ts'
 import { parsePart } from './schema.ts'
 
-/** An unchanged index or status is written again after this long, so that the age shown stays close. */
+/** An unchanged index or status is rewritten after this interval, so that its displayed age stays roughly accurate. */
 export const REFRESH_MS = 600_000
 const ATTEMPTS = 3
 
@@ -23,20 +23,24 @@ export type WholeIndex = Omit<EntryIndex, 'parts'>
 
 interface StoredIndex {
   readonly vaultName: string
-  /** Undefined if there is none, or if a part is damaged. */
+  /** Undefined if the index does not exist or one of its parts is invalid. */
   readonly index: WholeIndex | undefined
-  /** The parts that were read, the first one first. */
+  /** The parts that were read, in order. */
   readonly parts: readonly StoredPart[]
 }
 
 interface StoredPart {
   readonly version: number
   readonly json?: string
-  /** `delete_version_after` will delete it. */
+  /** Whether `delete_version_after` will delete this version. */
   readonly isExpiring?: boolean
 }
 
-/** Those of these indexes that the token may write. All of them if it may not ask. @throws {VaultError} */
+/**
+ * Filters `vaultNames` to the projects whose index the token may write. Returns all of them if the token may not check
+ * its own permissions.
+ * @throws {VaultError}
+ */
 export async function mayPublish(
   { client, mount, hub, signal }: Session,
   vaultNames: readonly string[],
@@ -46,7 +50,7 @@ export async function mayPublish(
   return vaultNames.filter((name) => may(pathOf(name), 'update') !== false)
 }
 
-/** @throws {VaultError} */
+/** Reads a project's change list and its version, which is 0 if the list does not exist. @throws {VaultError} */
 export async function readChangeList(
   { client, mount, hub, signal }: Session,
   vaultName: string,
@@ -56,7 +60,7 @@ export async function readChangeList(
   return { version: list.kind === 'absent' ? 0 : list.version, changed }
 }
 
-/** @throws {VaultError} */
+/** Reads all parts of a project's index and joins them. @throws {VaultError} */
 export async function readIndex(session: Session, vaultName: string): Promise<StoredIndex> {
   const parts: StoredPart[] = []
   const parsed: EntryIndex[] = []
@@ -68,7 +72,7 @@ export async function readIndex(session: Session, vaultName: string): Promise<St
     parsed.push(part)
   }
   const [first] = parsed
-  // Parts of different ages are left by a writer that was interrupted.
+  // Parts with different timestamps mean that a writer was interrupted.
   if (first?.parts !== parsed.length || parsed.some(({ at }) => at !== first.at))
     return { vaultName, index: undefined, parts }
   const { parts: _, ...head } = first
@@ -86,8 +90,9 @@ async function readPart({ client, mount, hub, signal }: Session, vaultName: stri
 }
 
 /**
- * Stores what `make` returns for the present index, unless that is undefined or nothing has changed. After a lost race it
- * is called again. @throws {VaultError}
+ * Calls `make` with the current index and stores the result, unless it is undefined or unchanged. On a write conflict,
+ * reads the index and calls `make` again.
+ * @throws {VaultError}
  */
 export async function updateIndex(
   session: Session,
@@ -96,7 +101,7 @@ export async function updateIndex(
 ): Promise<void> {
   for (let stored = first, attempt = 1; ; attempt += 1) {
     const index = await make(stored.index)
-    // Writing an expiring version again postpones its deletion.
+    // Rewrite an expiring version even if it is unchanged, to postpone its deletion.
     if (index === undefined || (isCurrent(stored.index, index) && !stored.parts.some((one) => one.isExpiring))) return
     try {
       return await writeParts(session, stored, index)

@@ -1,4 +1,7 @@
-/** Asks the API server whether service accounts may do what would give them another account's token or credentials. */
+/**
+ * Checks with the Kubernetes API whether service accounts have permissions that expose another account's token or
+ * credentials.
+ */
 import { CommandError } from '../../base/findings/failure.ts'
 import type { ServiceAccount } from '../../hub/index.ts'
 import type { Kubectl } from './kubectl.ts'
@@ -6,7 +9,10 @@ import type { Kubectl } from './kubectl.ts'
 const controllers = (group: string, resources: readonly string[]) =>
   resources.flatMap((resource) => ['create', 'patch', 'update'].map((verb) => ({ verb, group, resource })))
 
-/** Whoever creates a pod, or a controller of pods, chooses its account and its Secrets. */
+/**
+ * The risky permissions. Anyone who can create a pod or a pod controller can choose its service account and mount any
+ * Secret.
+ */
 const PERMISSIONS = Object.entries({
   'create pods': [{ verb: 'create', resource: 'pods' }],
   'exec into pods': ['create', 'get'].map((verb) => ({ verb, resource: 'pods', subresource: 'exec' })),
@@ -18,7 +24,11 @@ const PERMISSIONS = Object.entries({
   'create tokens': [{ verb: 'create', resource: 'serviceaccounts', subresource: 'token' }],
 }).flatMap(([name, all]) => all.map((attributes) => ({ name, attributes })))
 
-/** For each account, in their order, what it may do in the whole namespace. Nothing is stored. @throws {CommandError} */
+/**
+ * Returns each account's namespace-wide risky permissions, in the order of `accounts`. The access reviews store nothing
+ * in the cluster.
+ * @throws {CommandError}
+ */
 export async function riskyPermissions(
   kubectl: Kubectl,
   accounts: readonly ServiceAccount[],
@@ -42,7 +52,7 @@ export async function riskyPermissions(
   )
   const answers = printed.reveal().match(/^(?:true|false)$/gm) ?? []
   if (answers.length !== items.length)
-    throw new CommandError('kubectl-failed', 'kubectl did not answer every access review')
+    throw new CommandError('kubectl-failed', 'kubectl did not return a result for every access review')
   return accounts.map((_, index) => {
     const allowed = PERMISSIONS.filter((_one, at) => answers[index * PERMISSIONS.length + at] === 'true')
     return [...new Set(allowed.map(({ name }) => name))]

@@ -1,4 +1,7 @@
-/** Gets tokens of service accounts from the cluster, so that a role can be checked outside a pod. They stay in memory. */
+/**
+ * Requests service account tokens from the cluster, so that a role can be tested from outside a pod. The tokens are
+ * never written to disk.
+ */
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import {
@@ -13,17 +16,20 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import type { Kubectl } from './kubectl.ts'
 import { placeOfRelease } from './release.ts'
 
-/** `reason` says why there is none. */
+/** A service account token, or the reason why it is unavailable. */
 export type AccountToken = { readonly jwt: Sensitive<string> } | { readonly jwt?: undefined; readonly reason: string }
 
-/** By the role's name. It lacks the roles that name no service account. */
+/** Tokens by role name. Roles that are not bound to a service account are omitted. */
 export type RoleTokens = ReadonlyMap<string, AccountToken>
 
 export function accountName({ namespace, name }: ServiceAccount): string {
   return `${namespace}/${name}`
 }
 
-/** One token for each role, for the first account that it admits. `namespace` is used if the role's namespace is a pattern. */
+/**
+ * Requests a token for each role, using the first service account that the role accepts. `namespace` is used if the
+ * role's namespace is a pattern.
+ */
 export async function requestRoleTokens(
   hub: Pick<OpenHub, 'hub' | 'target'>,
   kubectl: Kubectl | undefined,
@@ -39,21 +45,21 @@ export async function requestRoleTokens(
   return tokens
 }
 
-/** It expires after ten minutes, the least that Kubernetes allows. */
+/** Requests a token that expires after ten minutes, the minimum that Kubernetes allows. */
 export async function requestToken(
   kubectl: Kubectl,
   account: ServiceAccount,
   audience: string | undefined,
 ): Promise<AccountToken> {
-  // kubectl would take such a name for a flag.
-  if (account.name.startsWith('-')) return { reason: `${account.name} is not the name of a service account` }
+  // kubectl would parse a name that starts with `-` as a flag.
+  if (account.name.startsWith('-')) return { reason: `${account.name} is not a valid service account name` }
   const flags = [`--namespace=${account.namespace}`, '--duration=10m', ...(audience ? [`--audience=${audience}`] : [])]
   return kubectl
     .run(['create', 'token', account.name, ...flags])
     .then((text) => ({ jwt: text.map((token) => token.trim()) }), asReason)
 }
 
-/** @throws {CommandError} */
+/** Lists the service accounts in a namespace. @throws {CommandError} */
 export async function listAccounts(kubectl: Kubectl, namespace: string): Promise<ServiceAccount[]> {
   const listed = await kubectl.run(['get', 'serviceaccounts', `--namespace=${namespace}`, '--output=name'])
   return [...listed.reveal().matchAll(/^serviceaccount\/(.+)$/gm)].map(([, name = '']) => ({ namespace, name }))
@@ -71,7 +77,11 @@ async function firstToken(kubectl: Kubectl, login: PlatformLogin, usual: string)
       refused ??= token
     }
   }
-  return refused ?? { reason: `context ${kubectl.context} has no account ${named.map(accountName).join(' or ')}` }
+  return (
+    refused ?? {
+      reason: `service account ${named.map(accountName).join(' or ')} not found in context ${kubectl.context}`,
+    }
+  )
 }
 
 function asReason(error: unknown): AccountToken {

@@ -1,9 +1,10 @@
 /**
  * Adds `plenum agent` to Airflow's pods. Pure.
  *
- * It is a native sidecar (an init container with `restartPolicy: Always`), so a pod that runs to completion still ends.
- * Only the main containers are pointed at it, by their own variables. The chart's init containers start before any extra
- * one, so they keep the central settings and read from Vault directly, as its jobs do.
+ * The agent is a native sidecar (an init container with `restartPolicy: Always`), so it does not keep a finished pod
+ * running. Only the main containers use it, through their own environment variables. The chart's init containers start
+ * before any extra init container, so they keep the central settings and read from Vault directly, as the chart's jobs
+ * do.
  */
 import { AGENT_TOKEN, envItems, POD_FILES, secretsSettings } from '../../airflow/index.ts'
 import type { SettingsOptions } from '../../airflow/settings.ts'
@@ -19,19 +20,22 @@ import { RESTRICTED, type Sidecar, VOLUME } from './pod-setup.ts'
 
 const NAME = 'plenum-agent'
 const HOME = '/tmp'
-/** Each pod has a loopback of its own, so a role needs no entry in `agent.ports`. */
+/** Each pod has its own loopback interface, so all roles can use this port without an entry in `agent.ports`. */
 const DEFAULT_PORT = 8100
 
-/** In memory, because it holds both the agent's store and the key of that store. */
+/** The agent's volume is in memory, because it contains both the agent's store and the store's key. */
 export const AGENT_VOLUME: Json = { name: NAME, emptyDir: { medium: 'Memory' } }
 
-/** Undefined if the pods with these roles get the sidecar, or the environment has no `agent`. */
+/**
+ * Explains why the pods with these roles get no agent sidecar. Returns undefined if they get one, or if the environment
+ * does not set `agent`.
+ */
 export function whyNoSidecar(
   { target, environment }: Pick<OpenHub, 'target' | 'environment'>,
   roles: readonly HubRole[],
 ): { text: string; hint: string } | undefined {
   if (target.agent === undefined) return undefined
-  const text = 'the pods get no agent, and read from Vault directly'
+  const text = 'no agent sidecar was added, so the pods read from Vault directly'
   if (roles.some(({ login }) => login === undefined || serviceAccountsOf(login).length === 0))
     return {
       text,
@@ -41,7 +45,10 @@ export function whyNoSidecar(
   return { text, hint: `set environments.${environment}.agent.image in plenum.yaml (see docs/image.md)` }
 }
 
-/** `direct` describes how the role's pods read from Vault without an agent. Undefined if they get none. */
+/**
+ * Returns the sidecar for a role's pods, or undefined if they get none. `direct` has the options that the pods would
+ * use without an agent.
+ */
 export function sidecarOf(
   { hub, target }: Pick<OpenHub, 'hub' | 'target'>,
   role: HubRole,
@@ -74,7 +81,8 @@ export function sidecarOf(
 function containerOf(image: string, file: AgentFile): Json {
   // Kubernetes expands `$(NAME)` in an argument, and turns `$$` into `$`.
   const config = JSON.stringify(file).replaceAll('$', '$$$$')
-  // The kubelet's own probes go to the pod's address, where the agent does not listen.
+  // Use an exec probe, because the kubelet's network probes connect to the pod's IP and the agent listens only on
+  // loopback.
   const probe = `const s = require('net').connect(${file.port}, '127.0.0.1', () => s.destroy())`
   return {
     name: NAME,
@@ -89,7 +97,7 @@ function containerOf(image: string, file: AgentFile): Json {
       timeoutSeconds: 5,
       failureThreshold: 60,
     },
-    // An autoscaler that goes by utilisation needs requests on every container.
+    // Autoscaling by utilisation requires resource requests on every container.
     resources: { requests: { cpu: '10m', memory: '128Mi' } },
     volumeMounts: [
       { name: VOLUME, mountPath: POD_FILES.folder, readOnly: true },
@@ -99,15 +107,15 @@ function containerOf(image: string, file: AgentFile): Json {
   }
 }
 
-/** The whole new value of a key. */
+/** A key of the chart's values and its complete new value. */
 type ValueChange = { readonly keys: readonly string[]; readonly value: Json | undefined }
 
 const CONTAINERS = 'extraInitContainers'
 const CELERY = ['workers', 'celery']
 
 /**
- * Extends `changes` with these sidecars, and with the removal of those of an earlier run. `teams` is by the names of the
- * teams' worker sets. The result may include changes to the value that a key has already.
+ * Extends `changes` to add these sidecars and remove those of an earlier run. `teams` is keyed by the name of each
+ * team's worker set. The result may include changes that set a key to its current value.
  */
 export function withSidecars(
   changes: readonly ValueChange[],
@@ -121,7 +129,7 @@ export function withSidecars(
     if (value !== undefined) all.set(keys.join('.'), { keys, value })
   }
   const isOld = airflowVersion.startsWith('2')
-  // The pod of a single task would start with an empty cache, and gain nothing.
+  // Only Celery workers get a sidecar. A pod that runs a single task would start with an empty cache and gain nothing.
   const ofWorkers = executorOf(values).includes('Celery') ? central : undefined
   const components = {
     scheduler: central,
@@ -140,7 +148,7 @@ export function withSidecars(
     if (!isMapping(set)) return set
     const team = teams.get(textAt(set, ['name']) ?? '')
     if (team === undefined) return { ...set, ...ownListsOf(set, ofWorkers) }
-    // A list of a set replaces the one that it would inherit, so the inherited items are repeated.
+    // A list in a worker set replaces the inherited list, so the inherited items must be repeated.
     const layers = [set, valueAt(values, CELERY), valueAt(values, ['workers'])]
     const inherited = layers.map((layer) => valueAt(layer, [CONTAINERS])).find(hasItems) ?? []
     return { ...set, ...listsOf({ ...set, [CONTAINERS]: inherited }, team) }
@@ -150,12 +158,18 @@ export function withSidecars(
   return [...all.values()]
 }
 
-/** For a layer of the workers' values. A list that it lacks is inherited, with the agent's item. */
+/**
+ * Like `listsOf`, but only for the lists that this layer of the worker values defines itself. The other lists are
+ * inherited and already include the agent.
+ */
 function ownListsOf(layer: Json | undefined, sidecar: Sidecar | undefined): Mapping {
   return Object.fromEntries(Object.entries(listsOf(layer, sidecar)).filter(([key]) => hasItems(valueAt(layer, [key]))))
 }
 
-/** Only those of the component's lists that have, or are to have, an item of the agent. */
+/**
+ * Returns the component's updated init container and `env` lists. A list is omitted if it neither has nor needs an item
+ * for the agent.
+ */
 function listsOf(component: Json | undefined, sidecar: Sidecar | undefined): Mapping {
   const variables = envItems(sidecar?.settings ?? [])
   const isOwn = (item: Json): boolean =>
@@ -170,7 +184,10 @@ function listsOf(component: Json | undefined, sidecar: Sidecar | undefined): Map
   return { ...(containers && { [CONTAINERS]: containers }), ...(env && { env }) }
 }
 
-/** Each item takes the place of the one with its name. Undefined if there is nothing to add or remove. */
+/**
+ * Replaces the agent's items in `list` with `items`, keeping the position of those with the same name. Returns
+ * undefined if there is nothing to add or remove.
+ */
 function replaced(list: Json | undefined, items: readonly Json[], isOwn: (item: Json) => boolean): Json[] | undefined {
   const all = Array.isArray(list) ? (list as readonly Json[]) : []
   if (items.length === 0 && !all.some(isOwn)) return undefined

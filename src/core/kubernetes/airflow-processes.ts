@@ -1,4 +1,7 @@
-/** Finds the containers that run Airflow by their commands, and those that may run it by their images and variables. */
+/**
+ * Finds the containers that run Airflow, based on their commands. Also finds containers that might run it, based on
+ * their images and environment variables.
+ */
 import { CommandError } from '../../base/findings/failure.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import type { ServiceAccount } from '../../hub/index.ts'
@@ -10,39 +13,41 @@ import { type Container, parsePodTemplate, type Pod, type Workload } from './wor
 
 /** One container of a workload. */
 export interface AirflowWorkload {
-  /** `workload/container` if the pod has several that run Airflow. */
+  /** The workload's name, or `workload/container` if several of the pod's containers run Airflow. */
   readonly name: string
   /** One of `COMPONENTS`, `task` for a pod template, or `UNKNOWN`. */
   readonly component: string
-  /** The Helm release that it belongs to. */
+  /** The Helm release that the workload belongs to. */
   readonly release: string | undefined
-  /** Whether the official chart made it. */
+  /** Whether the official chart created the workload. */
   readonly isOfChart: boolean
   readonly account: ServiceAccount
   readonly queues: readonly string[]
   readonly main: ContainerView
-  /** The init containers that run Airflow, or may. */
+  /** The init containers that run Airflow (`isKnown`) or might run it. */
   readonly inits: readonly { readonly view: ContainerView; readonly isKnown: boolean }[]
   readonly hasOldPods: boolean
-  /** Why its pods do not start. @throws {CommandError} */
+  /** Returns the problems that prevent the workload's pods from starting. @throws {CommandError} */
   readonly startProblems: () => Promise<ReleaseProblem[]>
 }
 
-/** It has Airflow's image or variables, and a command that Plenum does not know. */
+/**
+ * The component of a container that has Airflow's image or variables but runs a command that Plenum does not recognize.
+ */
 export const UNKNOWN = 'unknown'
-/** A pod's annotation with the names of such containers that do not run Airflow. */
+/** A pod annotation that lists containers that look like Airflow but do not run it. */
 export const NOT_AIRFLOW = 'plenum/not-airflow'
 
 const COMPONENTS = 'scheduler|api-server|webserver|dag-processor|triggerer|worker|flower'
 const COMMAND = new RegExp(String.raw`\bairflow[\s\\]+(?:(?:celery|edge)\s+)?(${COMPONENTS})\b`)
 const INIT_COMMAND = /\bairflow[\s\\]+(?:db|users|connections|variables|pools|sync-perm)\b/
-/** What the official chart runs in Airflow's image without reading any entry. */
+/** Commands that the official chart runs in Airflow's image and that read no entries. */
 const HELPER_COMMAND = /^(?:airflow bash \/clean-logs$|airflow kerberos\b|chown )/
-/** Images such as `apache/airflow:airflow-pgbouncer-2025.03.05` have no Airflow. */
+/** Helper images, such as `apache/airflow:airflow-pgbouncer-2025.03.05`, do not contain Airflow. */
 const HELPER_IMAGE = /pgbouncer|exporter|statsd|git-sync/
 const OPTION_VARIABLE = /^AIRFLOW__\w+__/
 
-/** Airflow's image runs `airflow` with its arguments. */
+/** Returns the container's command line. Without a `command`, Airflow's image passes the arguments to `airflow`. */
 function commandLine({ image = '', command, args = [] }: Container): string {
   return [...(command ?? (image.includes('airflow') ? ['airflow'] : [])), ...args].join(' ')
 }
@@ -51,7 +56,10 @@ function componentOf(container: Container): string | undefined {
   return COMMAND.exec(commandLine(container))?.[1]
 }
 
-/** `all` are the workloads of one namespace. One with a start script of its own gets its component from the chart's labels. */
+/**
+ * Returns the Airflow containers in `all`, the workloads of one namespace. For a workload with a custom start script,
+ * the component is taken from the chart's labels.
+ */
 export async function airflowWorkloads(
   all: readonly Workload[],
   namespace: string,
@@ -60,7 +68,7 @@ export async function airflowWorkloads(
   const ofAirflow = all
     .flatMap(({ spec }) => spec.template.spec.containers.filter(componentOf))
     .flatMap(variableSources)
-  // The Secrets of other applications are not read.
+  // Read only Secrets that known Airflow containers use, never those of other applications.
   const read: ReadData = (kind, name) =>
     kind === 'configmap' || ofAirflow.some((one) => one.kind === kind && one.name === name)
       ? readData(kind, name)
@@ -76,7 +84,7 @@ export async function airflowWorkloads(
     const mains = isLabelled && own.length === 0 ? containers.slice(0, 1) : own
     const inits = mains.length === 0 ? [] : await initsOf(pod, read, readData)
     for (const [index, main] of mains.entries()) {
-      // What concerns the whole pod is reported once.
+      // Report findings about the whole pod only for its first Airflow container.
       const isFirst = index === 0
       found.push({
         name: mains.length === 1 ? metadata.name : `${metadata.name}/${main.name}`,
@@ -126,7 +134,7 @@ async function mayRunAirflow(container: Container, read: ReadData): Promise<bool
         return true
     return false
   } catch (error) {
-    // Its check reads the object again, and reports the refusal.
+    // Assume that it runs Airflow. The container's check will read the object again and report the error.
     if (error instanceof CommandError && error.code === 'kubectl-failed') return true
     throw error
   }
@@ -136,7 +144,9 @@ export async function executorOfScheduler({ main }: AirflowWorkload): Promise<st
   return (await (await main.option('core.executor'))?.read()) ?? ''
 }
 
-/** The pods that a scheduler with KubernetesExecutor starts. Undefined if their template cannot be read. */
+/**
+ * Returns the task pods that a scheduler with KubernetesExecutor starts, or undefined if their template cannot be read.
+ */
 export async function taskPodsOf(scheduler: AirflowWorkload, readData: ReadData): Promise<AirflowWorkload | undefined> {
   const { main, account } = scheduler
   const path = await (await main.option('kubernetes_executor.pod_template_file'))?.read()

@@ -1,8 +1,9 @@
 /**
- * Writes the one-time setup of Vault's Kubernetes or JWT method as a shell script. `auth-setup.ts` takes the same steps. Pure.
+ * Generates a shell script for the one-time setup of Vault's Kubernetes or JWT auth method. `auth-setup.ts` performs
+ * the same steps directly. Pure.
  *
- * Invariant: without `reconfigure`, the script leaves a method alone unless Vault says that it has no configuration. The
- * reviewer's token is neither printed nor an argument of a program.
+ * Invariant: without `reconfigure`, the script changes a method only if Vault reports that it is not configured. The
+ * reviewer's token is never printed or passed as a command-line argument.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -14,13 +15,18 @@ import { kubernetesYaml } from './render.ts'
 export type AuthMethod = Pick<PlatformLogin, 'kind' | 'mount'>
 
 export interface AuthSetupOptions {
-  /** Default: inside if Airflow reaches Vault by the name of a Service. */
+  /**
+   * Whether Vault runs inside or outside the cluster. Default: inside if Airflow connects to Vault by a Service name.
+   */
   readonly vaultRuns?: 'inside' | 'outside' | undefined
-  /** The cluster's API as Vault reaches it. Default: that of the kubeconfig, or inside the cluster its Service. */
+  /**
+   * The address at which Vault reaches the Kubernetes API. Default: the address in the kubeconfig, or the API's Service
+   * if Vault runs inside the cluster.
+   */
   readonly kubernetesHost?: string | undefined
-  /** Default: the current one. */
+  /** Default: the current kubectl context. */
   readonly kubeContext?: string | undefined
-  /** Replace a configuration that exists. Default: it is left alone. */
+  /** Whether to replace an existing configuration. Default: false. */
   readonly reconfigure?: boolean | undefined
 }
 
@@ -32,7 +38,10 @@ export const SERVER_OF_CONTEXT: readonly string[] = [
   '--output=jsonpath={.clusters[0].cluster.server}',
 ]
 
-/** A namespace of its own keeps the token away from accounts that may read Airflow's Secrets. */
+/**
+ * The account that Vault uses to review tokens. It has its own namespace, so accounts that may read Airflow's Secrets
+ * cannot read its token.
+ */
 export const REVIEWER = { namespace: 'plenum-vault-auth', name: 'reviewer' } as const
 
 export const REVIEWER_CLUSTER_OBJECTS: readonly Json[] = [
@@ -46,7 +55,10 @@ export const REVIEWER_CLUSTER_OBJECTS: readonly Json[] = [
   },
 ]
 
-/** The token comes from a Secret, because one from `kubectl create token` expires, and all logins would fail then. */
+/**
+ * The reviewer's token is stored in a Secret, because a token from `kubectl create token` expires, after which all
+ * logins would fail.
+ */
 export const REVIEWER_OBJECTS: readonly Json[] = [
   ...REVIEWER_CLUSTER_OBJECTS,
   { apiVersion: 'v1', kind: 'ServiceAccount', metadata: REVIEWER },
@@ -62,7 +74,7 @@ export const REVIEWER_SECRET: readonly string[] = [`--namespace=${REVIEWER.names
 export const WAIT_FOR_TOKEN: readonly string[] = ['wait', '--for=jsonpath={.data.token}', ...REVIEWER_SECRET]
 
 export const PINNED_KEYS =
-  "Vault cannot fetch the issuer's keys, so it has a copy of them. Logins fail once the cluster rotates its keys, until you run the setup with --reconfigure"
+  "Vault cannot fetch the issuer's keys, so it was configured with a static copy. When the cluster rotates its keys, logins will fail until you run the setup again with --reconfigure"
 
 export function manifestOf(objects: readonly Json[]): string {
   return objects.map(kubernetesYaml).join('---\n')
@@ -93,7 +105,7 @@ export function setupScript(
     if (options.reconfigure === true)
       return [
         enable,
-        '# This REPLACES the configuration of the method. If it serves another cluster, logins from there will fail.',
+        "# This REPLACES the auth method's configuration. If another cluster uses the method, its logins will fail.",
         '{',
         ...steps,
         '}',
@@ -104,7 +116,7 @@ export function setupScript(
       ...steps,
       'else',
       `  ${command('read', config)} >/dev/null`,
-      `  echo ${shellQuote(`auth/${mount} is configured already, and was left as it is`)}`,
+      `  echo ${shellQuote(`auth/${mount} is already configured and was not changed`)}`,
       'fi',
     ].join('\n')
   })
@@ -124,7 +136,7 @@ function outsideSteps(write: string, kubectl: KubectlLine, { kubernetesHost }: A
   const field = (key: string): string =>
     kubectl('get', ...REVIEWER_SECRET, `--output=go-template={{index .data "${key}" | base64decode}}`)
   return [
-    '  # Vault runs outside the cluster. It must reach this address, and reviews tokens with an account of its own.',
+    '  # Vault runs outside the cluster. It must be able to reach this address, and reviews tokens with a dedicated account.',
     `  host=${kubernetesHost === undefined ? `$(${kubectl(...SERVER_OF_CONTEXT)})` : shellQuote(kubernetesHost)}`,
     hereDocument(`  ${kubectl('apply', '--filename=-')} <<`, manifestOf(REVIEWER_OBJECTS)),
     `  ${kubectl(...WAIT_FOR_TOKEN)}`,
@@ -140,7 +152,7 @@ const TO_PEM =
 function jwtSteps(write: string, kubectl: KubectlLine): string[] {
   return [
     String.raw`  issuer=$(${kubectl('get', '--raw=/.well-known/openid-configuration')} | sed -n 's/.*"issuer": *"\([^"]*\)".*/\1/p')`,
-    `  [ -n "$issuer" ] || stop 'the cluster names no issuer'`,
+    `  [ -n "$issuer" ] || stop 'the cluster does not publish an OIDC issuer'`,
     `  if ! ${write} oidc_discovery_url="$issuer" bound_issuer="$issuer"; then`,
     `    keys=$(${kubectl('get', '--raw=/openid/v1/jwks')})`,
     `    config=$(printf '["%s", %s]' "$issuer" "$keys" | node -p ${shellQuote(TO_PEM)})`,

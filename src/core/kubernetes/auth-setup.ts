@@ -1,7 +1,7 @@
 /**
- * Checks and sets up the auth methods with which pods log in to Vault. It is done once for a cluster.
+ * Checks and sets up the auth methods that pods use to log in to Vault. The setup is needed once per cluster.
  *
- * Invariant: a method that has a configuration is changed only with `reconfigure`, because it may serve another cluster.
+ * Invariant: a configured method is changed only with `reconfigure`, because another cluster may be using it.
  */
 import { createPublicKey } from 'node:crypto'
 import { z } from 'zod'
@@ -42,27 +42,30 @@ import type { Kubectl } from './kubectl.ts'
 import { readData } from './workloads.ts'
 
 export interface MethodState extends AuthMethod {
-  /** `ready` says that it has a configuration, not that this is for the right cluster. */
+  /** `ready` means that the method is configured, but not necessarily for this cluster. */
   readonly state: 'ready' | 'not-enabled' | 'not-configured' | 'other-type' | 'unknown'
-  /** The same as a sentence. */
+  /** The state as a sentence. */
   readonly text: string
 }
 
 export interface AuthReadiness {
   readonly methods: readonly MethodState[]
-  /** Also true if no role logs in with a service account. */
+  /** Whether all methods are ready. Also true if no role logs in with a service account. */
   readonly isReady: boolean
-  /** For Vault's administrator. Undefined if no method is left that it could set up. */
+  /** The setup script for Vault's administrator. Undefined if there is no method that it could set up. */
   readonly script: string | undefined
 }
 
 export interface CheckAuthOptions extends AuthSetupOptions {
-  /** Default: all that Airflow uses. */
+  /** The roles whose auth methods to check. Default: all roles that Airflow uses. */
   readonly roles?: readonly HubRole[] | undefined
   readonly signal: AbortSignal
 }
 
-/** Only reads, with the user's login. Without one, or without an answer, the state is `unknown`. */
+/**
+ * Reads the state of each auth method with the user's login, and changes nothing. The state is `unknown` if there is no
+ * login or the request fails.
+ */
 export async function checkAuthMethods(hub: OpenHub, options: CheckAuthOptions): Promise<AuthReadiness> {
   const methods: MethodState[] = []
   for (const method of methodsOf(hub, options)) {
@@ -75,7 +78,7 @@ export async function checkAuthMethods(hub: OpenHub, options: CheckAuthOptions):
       methods.push({
         ...method,
         state: 'unknown',
-        text: `cannot tell whether auth/${method.mount} is set up: ${error.message}`,
+        text: `could not check whether auth/${method.mount} is set up: ${error.message}`,
       })
     }
   }
@@ -102,23 +105,24 @@ async function stateOf(client: VaultClient, method: AuthMethod, signal: AbortSig
   const found = await authAt(client, mount, signal)
   if (found === undefined) return is('not-enabled', 'is not enabled')
   if ((found.type === 'oidc' ? 'jwt' : found.type) !== kind)
-    return is('other-type', `is of type ${found.type} instead of ${kind}`)
+    return is('other-type', `has type ${found.type}, expected ${kind}`)
   const config = await readAuthConfig(client, mount, signal)
   if (config === undefined) return is('not-configured', 'is not configured')
   const cluster = ['kubernetes_host', 'bound_issuer', 'oidc_discovery_url', 'jwks_url']
     .map((key) => config[key])
     .find(Boolean)
-  return is('ready', `is configured already${typeof cluster === 'string' ? ` for ${visible(cluster)}` : ''}`)
+  return is('ready', `is already configured${typeof cluster === 'string' ? ` for ${visible(cluster)}` : ''}`)
 }
 
 interface SetUpOptions extends AuthSetupOptions, OperationOptions {
-  /** Not needed for the Kubernetes method of a Vault inside the cluster. */
+  /** Opens kubectl. Not called for the Kubernetes method if Vault runs inside the cluster. */
   readonly kubectl: () => Promise<Kubectl>
 }
 
 /**
- * Enables and configures a method that `checkAuthMethods` found without a configuration, or with `reconfigure` any.
- * Permissions are checked before the first change. Returns what Vault was told.
+ * Enables and configures an auth method that `checkAuthMethods` reported as not configured. With `reconfigure`, also
+ * replaces an existing configuration. Permissions are checked before the first change. Returns a description of the new
+ * configuration.
  * @throws {CommandError | VaultError}
  */
 export async function setUpAuthMethod(hub: OpenHub, method: MethodState, options: SetUpOptions): Promise<string> {
@@ -132,16 +136,16 @@ export async function setUpAuthMethod(hub: OpenHub, method: MethodState, options
     const { about, config, fallback } =
       kind === 'jwt' ? await jwtConfig(await options.kubectl()) : await kubernetesConfig(hub, endpoint, options)
     if (state === 'not-enabled') await enableAuth(client, mount, { type: kind }, signal)
-    // Vault has no check-and-set for this, so the check is repeated as late as possible.
+    // Vault has no check-and-set for auth configuration, so check again right before writing.
     if (!replaces && (await isAuthConfigured(client, mount, signal)))
-      throw refused(`auth/${mount} was configured meanwhile, and is left as it is`)
+      throw refused(`auth/${mount} was configured by another user in the meantime and was not changed`)
     try {
       await writeAuthConfig(client, mount, config, signal)
     } catch (error) {
       if (!(error instanceof VaultError) || error.code !== 'vault-bad-request') throw error
       if (fallback === undefined)
         throw refused(
-          `Vault refused the configuration for ${about}`,
+          `Vault rejected the configuration for ${about}`,
           runsInside(hub, options)
             ? 'if Vault does not run in a pod of this cluster, add --vault-runs outside'
             : undefined,
@@ -178,7 +182,7 @@ async function requirePermissions(
 interface MethodConfig {
   readonly about: string
   readonly config: Sensitive<Json>
-  /** For a Vault that refuses `config`. */
+  /** The configuration to write if Vault rejects `config`. */
   readonly fallback?: Sensitive<Json>
 }
 
@@ -194,10 +198,11 @@ async function kubernetesConfig(hub: OpenHub, { address }: Endpoint, options: Se
   const host = options.kubernetesHost ?? (await kubectl.run(SERVER_OF_CONTEXT)).reveal().trim()
   if (!URL.canParse(host) || (options.kubernetesHost === undefined && isLoopback(host) && !isLoopback(address)))
     throw refused(
-      `Vault cannot reach the address of context ${kubectl.context}`,
-      'name the address of its API with --kubernetes-host',
+      `Vault cannot reach the Kubernetes API address of context ${kubectl.context}`,
+      'pass an API address that Vault can reach with --kubernetes-host',
     )
-  // Whoever may bind a cluster role can usually do the rest, which a dry run cannot try without the namespace.
+  // The dry run covers only cluster-scoped objects, because the namespace may not exist yet. A user who may bind a
+  // cluster role can usually create the rest.
   await kubectl.run(['apply', '--filename=-', '--dry-run=server'], { public: manifestOf(REVIEWER_CLUSTER_OBJECTS) })
   await kubectl.run(['apply', '--filename=-'], { public: manifestOf(REVIEWER_OBJECTS) })
   await kubectl.run(WAIT_FOR_TOKEN)
@@ -205,7 +210,8 @@ async function kubernetesConfig(hub: OpenHub, { address }: Endpoint, options: Se
   return {
     about: `${host}, with the account ${REVIEWER.namespace}/${REVIEWER.name} of context ${kubectl.context}`,
     config: data.map(({ token, 'ca.crt': ca }) => {
-      if (!token || !ca) throw refused(`the Secret ${REVIEWER.namespace}/${REVIEWER.name} lacks the token or the CA`)
+      if (!token || !ca)
+        throw refused(`the token or the CA is missing from the Secret ${REVIEWER.namespace}/${REVIEWER.name}`)
       return {
         kubernetes_host: host,
         kubernetes_ca_cert: ca.trimEnd(),
@@ -219,12 +225,16 @@ async function kubernetesConfig(hub: OpenHub, { address }: Endpoint, options: Se
 const DISCOVERY = z.object({ issuer: z.string().min(1) })
 const KEYS = z.object({ keys: z.array(z.looseObject({ kty: z.string() })).min(1) })
 
-/** Discovery comes first, because it follows the rotation of the cluster's keys. */
+/**
+ * Returns the JWT method's configuration. OIDC discovery is preferred to static keys, because it keeps working when the
+ * cluster rotates its keys.
+ */
 async function jwtConfig(kubectl: Kubectl): Promise<MethodConfig> {
   const get = async (path: string) => parseRecord((await kubectl.run(['get', `--raw=${path}`])).reveal())
   const issuer = DISCOVERY.safeParse(await get('/.well-known/openid-configuration')).data?.issuer
   const keys = KEYS.safeParse(await get('/openid/v1/jwks')).data?.keys
-  if (issuer === undefined || keys === undefined) throw refused(`context ${kubectl.context} names no issuer or no keys`)
+  if (issuer === undefined || keys === undefined)
+    throw refused(`the cluster of context ${kubectl.context} does not publish an OIDC issuer and signing keys`)
   const pems = keys.map((key) =>
     createPublicKey({ key, format: 'jwk' }).export({ type: 'spki', format: 'pem' }).toString(),
   )

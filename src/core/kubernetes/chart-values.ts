@@ -1,8 +1,8 @@
 /**
- * Decides what the values of Airflow's official chart need, given what they have. Pure.
+ * Computes the changes that the values of Airflow's official chart need. Pure.
  *
- * Central settings go into `config` and a team's into the `env` of its worker set: Helm 4 refuses a variable that is in
- * both the global `env` and a component's.
+ * Central settings go into `config`, and a team's settings go into the `env` of its worker set. The global `env` is not
+ * used, because Helm 4 rejects a variable that is in both the global `env` and a component's `env`.
  */
 import { objectName, POD_FILES } from '../../airflow/index.ts'
 import { BACKEND_VARIABLE } from '../../airflow/settings.ts'
@@ -14,7 +14,7 @@ import { commonFolder, type PodSetup, TEAM_VOLUME, teamFolder, type TeamPods, VO
 import { type RoutedTeam, teamEnv, withTeamPolicy } from './team-policy.ts'
 import { queueSettings } from './worker-queue.ts'
 
-/** The whole new value of a key. Undefined removes it. */
+/** A key of the chart's values and its complete new value. `undefined` removes the key. */
 export interface ValueChange {
   readonly keys: readonly string[]
   readonly value: Json | undefined
@@ -35,7 +35,7 @@ export function chartChanges(setup: PodSetup, release: Release): ValueChange[] {
     value: withItems(valueAt(values, [key]), items, (name) => name === VOLUME),
   })
   const changes: ValueChange[] = [
-    // Airflow would prefer the settings of an earlier kind of login.
+    // Remove settings left over from a different login method, which Airflow might use instead of the new ones.
     ...['backend_kwargs', 'backend_kwargs_cmd']
       .filter((key) => !setup.central.settings.some((one) => one.key === key))
       .map((key) => ({ keys: ['config', 'secrets', key], value: undefined })),
@@ -52,13 +52,16 @@ export function chartChanges(setup: PodSetup, release: Release): ValueChange[] {
   )
 }
 
-/** The name of the worker set that serves a queue: the user's own, if there is one. */
+/** Returns the name of the worker set for a queue. An existing set for that queue keeps its name. */
 export function setNameOf(queue: string, values: Json): string {
   const own = workerSets(values).find((set) => textAt(set, ['queue']) === queue)
   return textAt(own, ['name']) ?? objectName(queue)
 }
 
-/** The account that a team's set has, or gets. One that it inherited would be that of all other workers too. */
+/**
+ * Returns the service account of a team's worker set. An inherited account is ignored, because all other workers would
+ * share it.
+ */
 export function teamAccount(queue: string, release: Pick<Release, 'name' | 'values'>): string {
   const name = setNameOf(queue, release.values)
   const set = workerSets(release.values).find((one) => textAt(one, ['name']) === name)
@@ -69,7 +72,10 @@ export function routed(team: TeamPods, release: Pick<Release, 'name' | 'values'>
   return { ...team, account: team.account ?? teamAccount(team.queue, release) }
 }
 
-/** Without the sets of teams that no longer have workers. Their settings name a role that is gone, or reads nothing more. */
+/**
+ * Returns the worker sets, except those of teams that no longer have workers. Their settings refer to a role that was
+ * removed or has nothing left to read.
+ */
 export function currentSets(values: Json, queues: readonly string[]): Json[] {
   const isOfTeam = (set: Json): boolean =>
     [valueAt(set, ['waitForMigrations', 'env']) ?? []]
@@ -95,7 +101,7 @@ function withTeamSets(values: Json, teams: readonly RoutedTeam[]): Json[] {
   return [...sets, ...[...byName].map(([name, team]) => teamSet({ name }, team, values))]
 }
 
-/** A list of a set replaces the one that it would inherit, so the inherited items are repeated. */
+/** Returns a team's worker set. A list in a set replaces the inherited list, so the inherited items are repeated. */
 function teamSet(set: Mapping, team: RoutedTeam, values: Json): Json {
   const current = (...keys: string[]): Json | undefined =>
     [set, valueAt(values, ['workers', 'celery']), valueAt(values, ['workers'])]
@@ -122,14 +128,14 @@ function teamSet(set: Mapping, team: RoutedTeam, values: Json): Json {
   }
 }
 
-/** Replaces Plenum's items of a list, and keeps the order of one that is right already. */
+/** Replaces Plenum's items in a list. If they are already correct, returns the list unchanged to preserve its order. */
 function withItems(list: Json | undefined, items: readonly Json[], isOwn: (name: string) => boolean): Json | undefined {
   const all = Array.isArray(list) ? (list as readonly Json[]) : []
   const isOld = (item: Json): boolean => isOwn(textAt(item, ['name']) ?? '')
   return isSameJson(all.filter(isOld), items) ? list : [...all.filter((item) => !isOld(item)), ...items]
 }
 
-/** The chart takes the data of a ConfigMap as YAML inside a string. */
+/** The chart expects a ConfigMap's data as a string of YAML. */
 function caData(pem: string): string {
   return `${POD_FILES.ca}: |\n${pem.trimEnd().replaceAll(/^/gm, '  ')}\n`
 }

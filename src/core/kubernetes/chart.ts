@@ -1,8 +1,8 @@
-/** Facts about Airflow's official Helm chart: its service accounts, and the variables that it sets by itself. Pure. */
+/** Facts about Airflow's official Helm chart: its service accounts and its built-in environment variables. Pure. */
 import type { Json } from '../../base/sensitive/index.ts'
 import { valueAt } from '../../hub/value.ts'
 
-/** What Helm reads for one release. */
+/** A Helm release of the chart, with its values. */
 export interface Release {
   readonly name: string
   /** The merged values, without the chart's defaults. */
@@ -10,7 +10,10 @@ export interface Release {
   readonly airflowVersion: string
 }
 
-/** The options that the chart gives to every container as a variable, which Airflow prefers to the one in Vault. */
+/**
+ * The options that the chart sets as environment variables in every container. These variables take precedence over the
+ * values in Vault.
+ */
 export const BUILT_IN_OPTIONS: readonly string[] = [
   'core.fernet_key',
   'database.sql_alchemy_conn',
@@ -23,18 +26,18 @@ export const BUILT_IN_OPTIONS: readonly string[] = [
   'opensearch.host',
 ]
 
-/** The first versions of the chart that have what Plenum writes. */
+/** The minimum chart version for each feature that Plenum uses. */
 export const CHART_VERSIONS = { volumes: '1.9.0', workerSets: '1.19.0' } as const
 
-/** Has one switch for each of those variables. */
+/** The key in the chart's values that has a boolean for enabling each built-in variable. */
 export const SWITCHES = 'enableBuiltInSecretEnvVars'
 
-/** `AIRFLOW__CORE__FERNET_KEY` for `core.fernet_key`. */
+/** Returns an option's environment variable, such as `AIRFLOW__CORE__FERNET_KEY` for `core.fernet_key`. */
 export function variableOfOption(option: string): string {
   return `AIRFLOW__${option.replace('.', '__').toUpperCase()}`
 }
 
-/** Those of `options` that a variable of the chart hides. */
+/** Filters `options` to those that one of the chart's built-in variables overrides. */
 export function hiddenOptions(options: Iterable<string>, values: Json): string[] {
   return [...options].filter(
     (option) => BUILT_IN_OPTIONS.includes(option) && valueAt(values, [SWITCHES, variableOfOption(option)]) !== false,
@@ -45,7 +48,7 @@ export function executorOf(values: Json): string {
   return textAt(values, ['executor']) ?? 'CeleryExecutor'
 }
 
-/** Whether the pods of tasks are made from another template than the chart's, which has the global volumes. */
+/** Checks whether task pods use a custom template, which lacks the global volumes of the chart's own template. */
 export function hasOwnPodTemplate(values: Json): boolean {
   const named = JSON.stringify([valueAt(values, ['config']), valueAt(values, ['env'])])
   const files = [...named.matchAll(/pod_template_file"(?:,"value")?:"((?:[^"\\]|\\.)+)/gi)].map(([, file = '']) => file)
@@ -64,20 +67,20 @@ export function workerSets(values: Json): readonly Json[] {
   return Array.isArray(sets) ? (sets as readonly Json[]) : []
 }
 
-/** The start of the names of all accounts. */
+/** Returns the prefix that the chart puts on the names of all service accounts. */
 export function accountPrefix({ name, values }: Pick<Release, 'name' | 'values'>): string {
   const chart = textAt(values, ['nameOverride']) ?? 'airflow'
   const whole = textAt(values, ['fullnameOverride']) ?? (name.includes(chart) ? name : `${name}-${chart}`)
   return whole.slice(0, 63).replace(/-$/, '')
 }
 
-/** The accounts of the pods that run Airflow. `teamSets` names the worker sets to leave out. */
+/** Returns the service accounts of the pods that run Airflow, excluding the worker sets listed in `teamSets`. */
 export function centralAccounts(release: Release, teamSets: readonly string[]): string[] {
   const { values, airflowVersion } = release
   const isOld = airflowVersion.startsWith('2')
   const hasWorkers = /Celery|Kubernetes/.test(executorOf(values))
   const isOn = (key: string, usual: boolean): boolean => (valueAt(values, [key, 'enabled']) ?? usual) === true
-  /** By their keys in the values: whether the chart has them by default. */
+  /** Whether each component is enabled by default, by its key in the values. */
   const components = {
     [isOld ? 'webserver' : 'apiServer']: true,
     scheduler: true,

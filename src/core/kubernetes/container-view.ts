@@ -1,4 +1,7 @@
-/** Works out what a container would see: its variables, its mounted files and Airflow's options. Values may be secrets. */
+/**
+ * Determines what a container would see: its environment variables, mounted files and Airflow options. The values may
+ * be secrets.
+ */
 import { posix } from 'node:path'
 import { parseAirflowCfg } from '../../airflow/db/airflow-cfg.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -6,7 +9,7 @@ import { KUBERNETES_TOKEN } from '../../hub/index.ts'
 import { variableOfOption } from './chart.ts'
 import type { Container, FileSource, Pod } from './workloads.ts'
 
-/** The data of an object in the pod's namespace. Undefined if there is none. */
+/** Reads a Secret or ConfigMap in the pod's namespace. The data is undefined if the object does not exist. */
 export type ReadData = (
   kind: 'secret' | 'configmap',
   name: string,
@@ -15,19 +18,19 @@ export type ReadData = (
 export type PodFile =
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'token'; readonly audience: string | undefined }
-  /** The volume at that path does not have it. */
+  /** A volume is mounted at the path but does not contain the file. */
   | { readonly kind: 'missing' }
-  /** No volume is at that path, so only the image can have it. */
+  /** No volume is mounted at the path, so the file can only come from the image. */
   | { readonly kind: 'unmounted' }
-  /** It is on a volume whose content the API server does not know. */
+  /** The file is on a volume whose contents cannot be read through the Kubernetes API. */
   | { readonly kind: 'unknown' }
 
-/** Airflow takes an option as a value, from a command, or from the secrets backend. */
+/** The suffixes of an Airflow option: it can be set directly, by a command, or from the secrets backend. */
 const FORMS = ['', '_cmd', '_secret'] as const
 
 export interface GivenOption {
   readonly form: (typeof FORMS)[number]
-  /** A variable's name, or `airflow.cfg`. */
+  /** Where the option is set: the name of an environment variable, or `airflow.cfg`. */
   readonly from: string
   readonly read: () => Promise<string | undefined>
 }
@@ -35,18 +38,21 @@ export interface GivenOption {
 export interface ContainerView {
   readonly pod: Pod
   readonly container: Container
-  /** What another container of the pod sees. */
+  /** Returns the view of another container in the same pod. */
   of(other: Container): ContainerView
   file(path: string): Promise<PodFile>
   variableNames(): Promise<string[]>
-  /** The setting that wins for `section.key`. */
+  /** Returns the setting that takes precedence for the option `section.key`. */
   option(name: string): Promise<GivenOption | undefined>
 }
 
 export function viewOf(pod: Pod, container: Container, readData: ReadData): ContainerView {
   const data = async (...object: Parameters<ReadData>) => (await readData(...object)).reveal() ?? {}
 
-  /** A Secret that only one variable refers to is read only if its value is needed. */
+  /**
+   * Returns a function that reads the variable's value, so that a `secretKeyRef` is resolved only if the value is
+   * needed.
+   */
   const variable = async (name: string): Promise<GivenOption['read'] | undefined> => {
     const own = container.env.findLast((one) => one.name === name)
     const { secretKeyRef, configMapKeyRef } = own?.valueFrom ?? {}

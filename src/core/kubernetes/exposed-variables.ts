@@ -1,13 +1,19 @@
-/** Finds connections and variables that a container gets from its environment, past the teams' roles. Pure. */
+/**
+ * Finds connections and variables that a container gets from environment variables, which bypass the teams' roles.
+ * Pure.
+ */
 import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import type { DeclaredEntry, Hub, HubRole } from '../../hub/index.ts'
 import type { ReleaseProblem } from './release-findings.ts'
 
-/** The chart gives it to every container. */
+/** This variable is ignored, because the chart sets it in every container. */
 const METADATA = 'AIRFLOW_CONN_AIRFLOW_DB'
 
-/** `names` are those of the container's variables. */
+/**
+ * Returns problems for `AIRFLOW_CONN_*` and `AIRFLOW_VAR_*` variables that bypass team isolation. `names` lists the
+ * container's environment variables.
+ */
 export function exposedVariables(
   { teams, entries }: Pick<Hub, 'teams' | 'entries'>,
   { purpose }: Pick<HubRole, 'purpose'>,
@@ -31,20 +37,20 @@ export function exposedVariables(
     text: string,
     hint: string,
   ): ReleaseProblem[] =>
-    all.length === 0 ? [] : [{ severity, text: `gets ${abridged(all, 6)} from its environment, ${text}`, hint }]
+    all.length === 0 ? [] : [{ severity, text: `the container's environment sets ${abridged(all, 6)}, ${text}`, hint }]
   const refused = own.filter((name) => [byName.get(name)].some((entry) => entry !== undefined && !mayRead(entry)))
   return [
     ...problem(
       'error',
       refused,
-      'although its role may not read that',
+      'which its Vault role is not allowed to read',
       'remove the variable from the workload, or share the entry',
     ),
     ...problem(
       'warning',
       purpose.kind === 'team' ? own.filter((name) => !byName.has(name)) : [],
-      'and no project declares that',
-      'if every worker has the variable, every team can read it. Remove it, after importing it if it is still needed',
+      'which no project declares',
+      'remove the variable, importing it first if it is still needed. If it is set on every worker, every team can read it',
     ),
   ]
 }

@@ -1,4 +1,4 @@
-/** Describes the pods of a hub's Airflow: which roles they use, and at which paths they find their files. */
+/** Describes a hub's Airflow pods: the roles that they use and the paths of their files. */
 import { type BackendOptions, objectName, POD_FILES, secretsSettings } from '../../airflow/index.ts'
 import { certificatesIn } from '../../airflow/ca-text.ts'
 import { readsKwargsCommand } from '../../airflow/settings.ts'
@@ -18,7 +18,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { sidecarOf, whyNoSidecar } from './agent-sidecar.ts'
 import type { PodReader, PodSetup } from './pod-setup.ts'
 
-/** The projects that need workers of their own, because they read something that is not shared with all. */
+/** Returns the projects that need their own workers, because they read entries that are not shared with all teams. */
 export function teamsWithWorkers({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): string[] {
   if (hub.teams === undefined) return []
   const readers = new Set([
@@ -30,7 +30,10 @@ export function teamsWithWorkers({ hub, target }: Pick<OpenHub, 'hub' | 'target'
   return hub.projects.flatMap(({ name }) => (readers.has(name) ? name : []))
 }
 
-/** One upgrade changes all pods, so a hub that is still moving gets its final roles. */
+/**
+ * Returns the role of the central pods. With `teams: moving` this is already the final role, because a single Helm
+ * upgrade changes all pods.
+ */
 export function centralPodRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): HubRole {
   return roleOf(accessOf(hub, target), { kind: hub.teams === undefined ? 'airflow' : 'shared' })
 }
@@ -40,11 +43,14 @@ export function secretNameOf(role: HubRole): string {
 }
 
 export interface HubPods extends PodSetup {
-  /** The central role, and then those of `teams`. */
+  /** The central role, followed by the role of each item in `teams`. */
   readonly roles: readonly HubRole[]
 }
 
-/** With `only`, the setup is for a pod that uses this role alone. @throws {CommandError | AirflowSettingsError} */
+/**
+ * Returns the setup of the hub's pods. With `only`, returns the setup for a pod that uses just that role.
+ * @throws {CommandError | AirflowSettingsError}
+ */
 export function podsOf(hub: OpenHub, endpoint: AirflowEndpoint, only?: HubRole): HubPods {
   const access = accessOf(hub.hub, hub.target)
   const central = only ?? centralPodRole(hub)
@@ -65,7 +71,8 @@ export function podsOf(hub: OpenHub, endpoint: AirflowEndpoint, only?: HubRole):
   const reader = (role: HubRole, folder: string): PodReader => {
     const { login } = role
     const options = inPod(settingsOptions(hub, role, endpoint))
-    // A JWT whose subject is no service account comes from another issuer, at the path that plenum.yaml names.
+    // If the JWT's subject is not a service account, the token comes from an external issuer and stays at the path in
+    // plenum.yaml.
     const token = tokens.find(({ audience }) => projected.some((one) => one === login) && audience === login?.audience)
     const platform: BackendOptions['platform'] =
       options.platform && token
@@ -95,6 +102,6 @@ function requireKwargsFile({ airflow }: Hub): void {
   if (readsKwargsCommand(airflow.version)) return
   throw wrongCall(
     `Airflow ${airflow.version} cannot read AppRole credentials from a mounted file`,
-    'let its pods log in with their service accounts (docs/kubernetes.md), or upgrade to 2.6.2 or later',
+    'have the pods log in with their service accounts (docs/kubernetes.md), or upgrade to Airflow 2.6.2 or later',
   )
 }

@@ -12,15 +12,18 @@ export interface ReleaseFacts {
   readonly release: DeployedRelease
   /** The roles to check. */
   readonly roles: readonly HubRole[]
-  /** The projects that need workers of their own. */
+  /** The projects that need their own workers. */
   readonly teams: readonly string[]
-  /** What the task policy gives their pods. Only for KubernetesExecutor. */
+  /** The settings that the task policy gives each team's pods. Used only with KubernetesExecutor. */
   readonly podTeams: readonly TeamPods[]
-  /** The accounts that exist in the namespaces that `namespacesOf` returns. */
+  /** The service accounts that exist in the namespaces returned by `namespacesOf`. */
   readonly accounts: readonly ServiceAccount[]
 }
 
-/** A service account, and a role that it must be able to log in with, or must not. */
+/**
+ * A login to test. If `isWanted` is true, the service account must be able to log in with the role. Otherwise it must
+ * be denied.
+ */
 export interface Admission {
   readonly account: ServiceAccount
   readonly role: HubRole
@@ -37,10 +40,10 @@ export function judgeRelease(facts: ReleaseFacts): ReleaseFinding[] {
   if (workloads.length === 0) {
     const hint =
       others.length > 0
-        ? `choose one with --release: ${others.join(', ')}`
-        : 'install it, or pass --namespace or --kube-context'
+        ? `pass --release with one of: ${others.join(', ')}`
+        : 'install the release, or pass --namespace or --kube-context'
     return [
-      { severity: 'error', kind: 'release', name, text: `has no workload of Airflow in namespace ${namespace}`, hint },
+      { severity: 'error', kind: 'release', name, text: `no Airflow workloads found in namespace ${namespace}`, hint },
     ]
   }
   return [...unrecognised(facts), ...workloadFindings(facts), ...roleFindings(facts), ...teamFindings(facts)]
@@ -54,12 +57,12 @@ function* unrecognised({ release, roles }: ReleaseFacts): Generator<ReleaseFindi
     kind: 'release',
     name: release.name,
     text,
-    hint: `label workloads that have a start script of their own, for example with tier: airflow and component: ${component}`,
+    hint: `add labels to workloads that use a custom start script, for example \`tier: airflow\` and \`component: ${component}\``,
   })
   if (lacks('scheduler'))
-    yield finding('scheduler', 'has no scheduler that Plenum recognises, so other workloads may be missing too')
+    yield finding('scheduler', 'no scheduler was recognised, so other workloads may have been missed too')
   if (release.executor.includes('Celery') && lacks('worker'))
-    yield finding('worker', 'uses CeleryExecutor, but has no worker that Plenum recognises')
+    yield finding('worker', 'the release uses CeleryExecutor, but no worker was recognised')
 }
 
 function* workloadFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
@@ -70,28 +73,29 @@ function* workloadFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
       yield {
         ...own,
         severity: 'unchecked',
-        text: 'still has pods of an older revision, whose settings were not checked',
-        hint: 'wait for the rollout, or see why it is stuck: kubectl rollout status',
+        text: 'pods of an older revision are still running, and their settings were not checked',
+        hint: 'wait for the rollout to finish, or run `kubectl rollout status` to see why it is stuck',
       }
     if (accountsNamedBy(role).length === 0) continue
     if (!admits(role, account))
       yield {
         ...own,
         severity: 'error',
-        text: `role ${role.name} does not admit its account ${accountName(account)}`,
+        text: `role ${role.name} does not accept the workload's service account ${accountName(account)}`,
         hint: ADD_ACCOUNT,
       }
     else if (!exists(account, facts))
       yield {
         ...own,
         severity: 'error',
-        text: `its account ${accountName(account)} does not exist`,
-        hint: 'create the account: no pod starts without it',
+        text: `service account ${accountName(account)} does not exist`,
+        hint: 'create the service account: the pods cannot start without it',
       }
   }
 }
 
-const ADD_ACCOUNT = 'add the account in plenum.yaml and apply it, or give the workload an account that the role names'
+const ADD_ACCOUNT =
+  'add the service account to plenum.yaml and apply it, or give the workload an account that the role accepts'
 
 function* roleFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
   const { hub, roles, release, accounts } = facts
@@ -104,11 +108,11 @@ function* roleFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
         severity: 'warning',
         kind: 'role',
         name: role.name,
-        text: `names accounts that do not exist: ${absent.map(accountName).join(', ')}`,
-        hint: 'remove them from plenum.yaml, or upgrade the release if it is to create them',
+        text: `the role lists service accounts that do not exist: ${absent.map(accountName).join(', ')}`,
+        hint: 'remove the accounts from plenum.yaml, or upgrade the release if it should create them',
       }
   }
-  // The chart's jobs exist only during an upgrade, but their accounts stay.
+  // The chart's jobs exist only during an upgrade, but their service accounts remain and can be checked.
   const scheduler = checkedWorkloads(facts).find(({ component }) => component === 'scheduler')
   if (scheduler === undefined || hub.airflow.options.size === 0 || accountsNamedBy(scheduler.role).length === 0) return
   const prefix = scheduler.account.name.replace(/scheduler$/, '')
@@ -119,7 +123,7 @@ function* roleFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
         severity: 'error',
         kind: 'account',
         name: accountName(account),
-        text: `role ${scheduler.role.name} does not admit it, so its job cannot read Airflow's options`,
+        text: `role ${scheduler.role.name} does not accept this service account, so its job cannot read Airflow's options from Vault`,
         hint: ADD_ACCOUNT,
       }
   }
@@ -136,7 +140,7 @@ function* teamFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
     const problem = teams.includes(purpose.project) ? missingWorkers(role, purpose.project, own, facts) : undefined
     const hint = workloads.some(({ isOfChart }) => isOfChart)
       ? UPGRADE
-      : `\`plenum airflow config patch --project ${purpose.project}\` prints the settings of its workers, and \`pod-override\` those of a task`
+      : `run \`plenum airflow config patch --project ${purpose.project}\` to print the team's worker settings, or use \`pod-override\` instead of \`patch\` for a task`
     if (problem !== undefined) yield { ...problem, kind: 'role', name, hint }
     for (const central of roles.filter((one) => one.purpose.kind === 'shared'))
       for (const { account } of own.filter((one) => admits(central, one.account)))
@@ -144,13 +148,19 @@ function* teamFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
           severity: 'warning',
           kind: 'account',
           name: accountName(account),
-          text: `belongs to team ${purpose.project}, and role ${central.name} admits it too`,
-          hint: 'that role reads only shared entries; to be exact, list the central accounts in airflow_auth instead of a pattern',
+          text: `this service account belongs to team ${purpose.project}, but role ${central.name} also accepts it`,
+          hint: "that role reads only shared entries. To exclude the team's account, list the central accounts in airflow_auth instead of using a pattern",
         }
   }
   const shared = workloads.filter(({ role }) => role.purpose.kind === 'shared')
   for (const { name } of teams.length === 0 ? [] : shared.filter(({ component }) => component === 'triggerer'))
-    yield { severity: 'warning', kind: 'workload', name, text: 'reads shared entries only', hint: SHARED_ONLY }
+    yield {
+      severity: 'warning',
+      kind: 'workload',
+      name,
+      text: 'the triggerer can read only shared entries',
+      hint: SHARED_ONLY,
+    }
 }
 
 function missingWorkers(
@@ -167,32 +177,41 @@ function missingWorkers(
         ? undefined
         : {
             severity: 'warning',
-            text: `the pods of its tasks mount the Secret ${team.secret}, which was not checked for them`,
+            text: `the Secret ${team.secret}, which the team's task pods mount, was not checked for those pods`,
           }
     return localSettings.includes('PLENUM_TEAMS')
-      ? { severity: 'error', text: 'the task policy in airflow_local_settings.py lacks its current settings' }
-      : { severity: 'warning', text: 'only tasks with a pod_override get it, and those were not checked' }
+      ? {
+          severity: 'error',
+          text: "the task policy in airflow_local_settings.py does not have this role's current settings",
+        }
+      : { severity: 'warning', text: 'only tasks with a pod_override use this role, and those tasks were not checked' }
   }
   const workers = own.filter(({ component }) => component === 'worker')
   const queue = new RegExp(`"${project.replaceAll('-', '_')}": \\{"queue":"([^"]+)"`).exec(localSettings)?.[1]
   if (queue === undefined && localSettings.includes('PLENUM_TEAMS'))
-    return { severity: 'error', text: 'the task policy in airflow_local_settings.py lacks this team' }
+    return { severity: 'error', text: 'the task policy in airflow_local_settings.py does not include this team' }
   if (queue !== undefined && workers.length > 0 && !workers.some(({ queues }) => queues.includes(queue)))
-    return { severity: 'error', text: `its tasks go to the queue ${queue}, which no command of its workers names` }
+    return {
+      severity: 'error',
+      text: `the team's tasks go to queue ${queue}, but none of its workers is started with that queue`,
+    }
   if (workers.length > 0) return undefined
   // With AppRole, the team's workers may run on other machines.
   const severity = accountsNamedBy(role).length === 0 ? 'warning' : 'error'
-  return { severity, text: "no worker of the release uses it, so the team's tasks cannot read its entries there" }
+  return {
+    severity,
+    text: "no worker in the release uses this role, so the team's tasks cannot read their entries in this cluster",
+  }
 }
 
-/** The logins to try. Only Vault can tell what a role admits, because it may have been changed there. */
+/** Returns the logins to test. They must be tested against Vault, because a role may have been changed there. */
 export function admissionsToTry(facts: ReleaseFacts): Admission[] {
   const users = new Map<string, { account: ServiceAccount; roles: HubRole[] }>()
   for (const { account, role } of facts.release.workloads.filter((one) => exists(one.account, facts))) {
     const { roles = [] } = users.get(accountName(account)) ?? {}
     users.set(accountName(account), { account, roles: [...roles, role] })
   }
-  // Such as the accounts of a team's task pods, which belong to no workload.
+  // Include the teams' accounts that no workload uses, such as those of task pods.
   for (const role of facts.roles.filter(({ purpose }) => purpose.kind === 'team'))
     for (const account of accountsNamedBy(role).filter((one) => exists(one, facts) && !users.has(accountName(one))))
       users.set(accountName(account), { account, roles: [role] })
@@ -210,7 +229,7 @@ export function admissionsToTry(facts: ReleaseFacts): Admission[] {
   )
 }
 
-/** The accounts under which DAG code runs. */
+/** Returns the service accounts that DAG code runs under. */
 export function accountsOfDagCode(facts: ReleaseFacts): ServiceAccount[] {
   const { workloads, executor } = facts.release
   const schedulerRunsDags =

@@ -1,7 +1,7 @@
 /**
- * Runs the user's own `kubectl`, with the user's own kubeconfig. Callers get the user's consent first.
+ * Runs the user's `kubectl` with the user's kubeconfig. Callers must get the user's consent first.
  *
- * Its output may hold tokens and Secrets, so only its error line is ever shown.
+ * Its output may contain tokens and Secrets, so only its error line is ever shown.
  */
 import { realpathSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -12,7 +12,7 @@ import { run } from '../../base/system/run.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 export interface KubectlOptions {
-  /** A `kubectl` inside this folder is not run. */
+  /** A `kubectl` executable inside this folder is never run. */
   readonly folder: string
   readonly env: NodeJS.ProcessEnv
   /** Default: the current context. */
@@ -24,17 +24,23 @@ type Input = string | { readonly public: string }
 
 export interface Kubectl {
   readonly context: string
-  /** Returns its standard output. An error may quote an input that is `public`. @throws {CommandError} */
+  /**
+   * Runs kubectl and returns its stdout. An error message can quote the input only if it is marked `public`.
+   * @throws {CommandError}
+   */
   run(args: readonly string[], input?: Input): Promise<Sensitive<string>>
 }
 
-/** An exec plugin may wait for a login in the browser. */
+/** The timeout is long because an exec credential plugin may wait for a browser login. */
 const TIMEOUT_MS = 120_000
 
-/** Reads the kubeconfig, and contacts no cluster. @throws {CommandError} */
+/**
+ * Finds kubectl and determines the context from the kubeconfig, without contacting a cluster.
+ * @throws {CommandError}
+ */
 export async function openKubectl({ folder, env, context, signal }: KubectlOptions): Promise<Kubectl> {
   const program = installed('kubectl', realpathSync(folder), env)
-  if (program === undefined) throw new CommandError('kubectl-missing', 'kubectl is not on PATH')
+  if (program === undefined) throw new CommandError('kubectl-missing', 'kubectl not found on PATH')
   const call = async (args: readonly string[], more: readonly string[], given?: Input): Promise<string> => {
     const input = typeof given === 'object' ? given.public : given
     const options = {
@@ -46,8 +52,9 @@ export async function openKubectl({ folder, env, context, signal }: KubectlOptio
     } as const
     const { failure, stdout, stderr } = await run(program, [...more, ...args], options)
     if (failure === undefined) return stdout
-    // Earlier lines are its log. With an input, the error may quote that.
-    const said =
+    // The last line of stderr is the error, and earlier lines are logs. Omit it if the input is secret, because it may
+    // quote the input.
+    const errorLine =
       typeof given !== 'string'
         ? stderr
             .trim()
@@ -55,14 +62,17 @@ export async function openKubectl({ folder, env, context, signal }: KubectlOptio
             .at(-1)
             ?.replace(/^error: /, '')
         : undefined
-    throw new CommandError('kubectl-failed', `kubectl ${args.slice(0, 2).join(' ')}: ${said || failure}`)
+    throw new CommandError('kubectl-failed', `kubectl ${args.slice(0, 2).join(' ')}: ${errorLine || failure}`)
   }
   const name = context ?? (await call(['config', 'current-context'], [])).trim()
   const common = [`--context=${name}`, '--request-timeout=10s']
   return { context: name, run: async (args, input) => sensitive(await call(args, common, input)) }
 }
 
-/** Undefined without `--kubectl` and `--kube-context`, and without a hub. @throws {CommandError} */
+/**
+ * Opens kubectl if `--kubectl` or `--kube-context` was passed and there is a hub. Otherwise returns undefined.
+ * @throws {CommandError}
+ */
 export async function requestedKubectl(
   open: Pick<OpenHub, 'hub' | 'env'> | undefined,
   {

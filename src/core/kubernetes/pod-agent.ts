@@ -1,4 +1,4 @@
-/** Finds the `plenum agent` from which a container reads, among the other containers of its pod. Pure. */
+/** Finds the `plenum agent` sidecar that a container reads its secrets from. Pure. */
 import type { Json } from '../../base/sensitive/index.ts'
 import { type AgentFile, parseAgentFile } from '../credentials/agent-file.ts'
 import type { ContainerView } from './container-view.ts'
@@ -8,7 +8,7 @@ import type { Container } from './workloads.ts'
 interface PodAgent {
   readonly view: ContainerView
   readonly file: AgentFile
-  /** Where its certificates are. */
+  /** The folder that contains the agent's certificates. */
   readonly folder: string
 }
 
@@ -17,30 +17,37 @@ export function isAgentContainer({ name, image = '', command, args = [] }: Conta
   return first === 'agent' && `${name} ${program}`.includes('plenum')
 }
 
-/** `url` is the one in the container's keyword arguments. */
+/**
+ * Returns the pod's agent that listens at `url`, which comes from the container's keyword arguments, or the problem if
+ * there is none.
+ */
 export function findAgent(view: ContainerView, url: Json | undefined): PodAgent | ReleaseProblem {
   const port = typeof url === 'string' ? /^http:\/\/(?:127\.0\.0\.1|localhost):(\d+)\/?$/.exec(url)?.[1] : undefined
-  if (port === undefined) return error('has outdated settings: url')
+  if (port === undefined) return error('outdated settings: url')
   const { containers, initContainers: inits = [] } = view.pod.spec
   // An init container can use only the sidecars that start before it.
   const position = inits.indexOf(view.container)
   const started = position === -1 ? [...inits, ...containers] : inits.slice(0, position)
-  let problem = error(`reads from 127.0.0.1:${port}, but no agent of its pod listens there`)
+  let problem = error(`Airflow reads from 127.0.0.1:${port}, but no agent in the pod listens on that port`)
   for (const agent of started.filter(isAgentContainer)) {
     if (inits.includes(agent) && agent.restartPolicy !== 'Always')
-      return error(`its init container ${agent.name} lacks restartPolicy: Always, so Airflow never starts`)
+      return error(`init container ${agent.name} does not have \`restartPolicy: Always\`, so Airflow never starts`)
     const config = flagOf(agent, '--config')
     const file = config === undefined ? undefined : parseAgentFile(config)
     if (config === undefined)
-      problem = { severity: 'unchecked', text: 'its agent has no --config, so it was not checked', hint: UPGRADE }
-    else if (file === undefined) return error('its agent has an invalid --config')
+      problem = {
+        severity: 'unchecked',
+        text: 'the agent sidecar was not checked, because it has no --config argument',
+        hint: UPGRADE,
+      }
+    else if (file === undefined) return error('the agent sidecar has an invalid --config argument')
     else if ((flagOf(agent, '--port') ?? String(file.port)) === port)
       return { view: view.of(agent), file, folder: flagOf(agent, '--credentials') ?? '' }
   }
   return problem
 }
 
-/** Kubernetes turns `$$` in an argument into `$`. */
+/** Returns the value of a flag in the container's command line, with `$$` replaced by `$` as Kubernetes does. */
 function flagOf({ command = [], args = [] }: Container, flag: string): string | undefined {
   const words = [...command, ...args].flatMap((word) =>
     word.startsWith(`${flag}=`) ? [flag, word.slice(flag.length + 1)] : word,

@@ -1,4 +1,4 @@
-/** Prepares the Kubernetes Secrets of the roles that have credentials, and names the commands that create them. */
+/** Prepares the Kubernetes Secrets for roles that have credentials, and builds the commands that create them. */
 import { existsSync } from 'node:fs'
 import { shellQuote } from '../../airflow/index.ts'
 import type { HubRole } from '../../hub/index.ts'
@@ -14,7 +14,10 @@ function rolesWithSecret({ roles, central, teams }: HubPods): HubRole[] {
   return roles.filter((_, index) => readers[index]?.secret !== undefined)
 }
 
-/** They also update a Secret. A server-side apply keeps no copy of the values in an annotation. */
+/**
+ * Returns the commands that create or update the Secrets. They use server-side apply, which does not copy the values
+ * into an annotation.
+ */
 export function secretCommands(hub: OpenHub, pods: HubPods, namespace: string): string[] {
   const kubectl = `kubectl -n ${shellQuote(namespace)}`
   return rolesWithSecret(pods).map((role) => {
@@ -24,7 +27,10 @@ export function secretCommands(hub: OpenHub, pods: HubPods, namespace: string): 
   })
 }
 
-/** Returns the roles whose credentials this machine does not have. */
+/**
+ * Writes the folder for each role's Secret. Returns the roles that were skipped because this machine does not have
+ * their credentials.
+ */
 export function writeSecretFolders(hub: OpenHub, pods: HubPods, endpoint: AirflowEndpoint): HubRole[] {
   return rolesWithSecret(pods).filter((role) => {
     const files = airflowCredentialFiles(hub, role)

@@ -1,6 +1,7 @@
 /**
- * What Airflow's pods need to read Vault: settings, a service account, and one folder with the token and the CA. It
- * holds no secret and no path of the operator's machine. The other files here render it for a chart or a manifest. Pure.
+ * Describes what Airflow's pods need to read from Vault: settings, a service account, and a folder with the token and
+ * the CA. The description contains no secrets and no paths on the operator's machine. Other modules in this folder
+ * render it as chart values or a manifest. Pure.
  */
 import type { Json } from '../../base/sensitive/index.ts'
 import { type AirflowSetting, POD_FILES } from '../../airflow/index.ts'
@@ -8,18 +9,18 @@ import { type AirflowSetting, POD_FILES } from '../../airflow/index.ts'
 export const VOLUME = 'plenum'
 export const TEAM_VOLUME = 'plenum-team'
 
-/** The pods that use one role of Vault. */
+/** The setup of the pods that share one Vault role. */
 export interface PodReader {
   readonly settings: readonly AirflowSetting[]
   /** The Kubernetes Secret with the role's credentials, if it has any. */
   readonly secret: string | undefined
-  /** Default: they have no agent. */
+  /** The pods' agent sidecar. Default: none. */
   readonly sidecar?: Sidecar | undefined
 }
 
 export interface Sidecar {
   readonly container: Json
-  /** They point a container at the agent, and replace the reader's settings of the same names. */
+  /** Settings that point a container at the agent. They replace the `PodReader` settings with the same names. */
   readonly settings: readonly AirflowSetting[]
 }
 
@@ -35,17 +36,17 @@ export const RESTRICTED: Json = {
 export interface TeamPods extends PodReader {
   readonly project: string
   readonly queue: string
-  /** Undefined if the role names none, as with AppRole. */
+  /** The team's service account. Undefined if the role specifies none, as with AppRole. */
   readonly account: string | undefined
 }
 
 export interface PodSetup {
-  /** All pods but the teams' workers. */
+  /** The setup of all pods except the teams' workers. */
   readonly central: PodReader
   readonly teams: readonly TeamPods[]
-  /** One projected token for each audience. `path` is below `POD_FILES.folder`. */
+  /** One projected token for each audience. `path` is relative to `POD_FILES.folder`. */
   readonly tokens: readonly { readonly path: string; readonly audience: string | undefined }[]
-  /** PEM certificates. */
+  /** Vault's CA certificates in PEM format. */
   readonly ca: string | undefined
 }
 
@@ -54,7 +55,10 @@ export interface Mounted {
   readonly mounts: readonly { readonly name: string; readonly mountPath: string; readonly readOnly: true }[]
 }
 
-/** `caSource` is the source of a projected volume that provides the CA file. */
+/**
+ * Returns the projected volume with the tokens, the CA and the central Secret. `caSource` is the volume source that
+ * provides the CA file.
+ */
 export function commonFolder({ tokens, ca, central }: PodSetup, caSource: Json): Mounted {
   const sources = [
     ...tokens.map(({ path, audience }) => ({ serviceAccountToken: { path, ...(audience ? { audience } : {}) } })),

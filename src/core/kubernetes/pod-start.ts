@@ -1,4 +1,4 @@
-/** Finds what keeps the pods of a workload from starting, whatever their settings are. */
+/** Finds problems that prevent a workload's pods from starting, regardless of their Airflow settings. */
 import type { ReadData } from './container-view.ts'
 import type { ReleaseProblem } from './release-findings.ts'
 import type { Container, FileSource, Pod, Workload } from './workloads.ts'
@@ -16,7 +16,7 @@ function references(secret: Target, configMap: Target): Reference[] {
   return secret ? [{ ...secret, kind: 'secret' }] : configMap ? [{ ...configMap, kind: 'configmap' }] : []
 }
 
-/** The objects in a container's `envFrom`. */
+/** Returns the Secrets and ConfigMaps in a container's `envFrom`. */
 export function variableSources({ envFrom = [] }: Container): (Reference & { readonly prefix: string })[] {
   return envFrom.flatMap(({ prefix = '', secretRef, configMapRef }) =>
     references(secretRef, configMapRef).map((one) => ({ ...one, prefix })),
@@ -28,7 +28,11 @@ function ofFiles({ secret, configMap }: FileSource): Reference[] {
   return references(name === undefined ? undefined : { name, optional: secret?.optional }, configMap)
 }
 
-/** The Secrets, ConfigMaps and keys that the kubelet would wait for. @throws {CommandError} */
+/**
+ * Returns a problem for each required Secret, ConfigMap or key that is missing. The kubelet does not start the pod
+ * until they exist.
+ * @throws {CommandError}
+ */
 export async function missingObjects({ spec }: Pod, readData: ReadData): Promise<ReleaseProblem[]> {
   const containers = [...(spec.initContainers ?? []), ...spec.containers]
   const mounted = containers.flatMap(({ volumeMounts = [] }) => volumeMounts.map(({ name }) => name))
@@ -50,18 +54,21 @@ export async function missingObjects({ spec }: Pod, readData: ReadData): Promise
   }
   return [...missing].map((text) => ({
     severity: 'error',
-    text: `its pods cannot start: ${text}`,
-    hint: 'create it, or remove the reference to it',
+    text: `the pods cannot start: ${text}`,
+    hint: 'create the missing object or key, or remove the reference to it',
   }))
 }
 
-/** A workload that is scaled to zero passes, and so does one that no controller has seen. */
+/**
+ * Returns a problem if the workload has no ready pods, unless it is scaled to zero or its controller has not processed
+ * it yet.
+ */
 export function readinessProblems({ spec, status = {} }: Workload): ReleaseProblem[] {
   const { observedGeneration, replicas = 0, readyReplicas = 0, conditions = [] } = status
   if (spec.replicas === 0 || readyReplicas > 0) return []
-  const hint = '`kubectl describe pods` and `kubectl logs` show why'
+  const hint = 'run `kubectl describe pods` and `kubectl logs` to find the cause'
   if (conditions.some(({ reason }) => reason === 'ProgressDeadlineExceeded'))
-    return [{ severity: 'error', text: 'has no ready pod, and its rollout has timed out', hint }]
+    return [{ severity: 'error', text: 'no pods are ready, and the rollout has timed out', hint }]
   if (observedGeneration === undefined && replicas === 0) return []
-  return [{ severity: 'unchecked', text: 'has no ready pod', hint: `wait for it to start; otherwise ${hint}` }]
+  return [{ severity: 'unchecked', text: 'no pods are ready', hint: `wait for the pods to start, or ${hint}` }]
 }

@@ -30,7 +30,7 @@ import {
 import { findData, readWorkloads } from './workloads.ts'
 
 export interface CheckedWorkload extends AirflowWorkload {
-  /** The one that it should use. */
+  /** The role that the workload should use. */
   readonly role: HubRole
   readonly problems: readonly ReleaseProblem[]
 }
@@ -41,9 +41,9 @@ export interface DeployedRelease {
   readonly workloads: readonly CheckedWorkload[]
   /** The other Helm releases of Airflow in the namespace. */
   readonly others: readonly string[]
-  /** Empty if the scheduler's settings do not name one. */
+  /** The scheduler's executor. Empty if its settings do not specify one. */
   readonly executor: string
-  /** The scheduler's airflow_local_settings.py, if it is mounted. */
+  /** The contents of the scheduler's airflow_local_settings.py. Empty if the file is not mounted. */
   readonly localSettings: string
 }
 
@@ -54,10 +54,10 @@ interface Roles {
   readonly stored: StoredOption
 }
 
-/** They hand what they read to every team. */
+/** These components must never use a team's role, because they pass what they read on to every team. */
 const CENTRAL: ReadonlySet<string> = new Set(['api-server', 'webserver', 'scheduler', 'flower', 'task'])
 
-/** @throws {CommandError} if the workloads cannot be listed. */
+/** Reads a release's workloads and checks each one. @throws {CommandError} if the workloads cannot be listed. */
 export async function readRelease(
   hub: OpenHub,
   kubectl: Kubectl,
@@ -86,7 +86,7 @@ export async function readRelease(
   const name = options.release ?? (releases.length === 1 ? releases[0] : undefined) ?? usual
   const others = releases.filter((one) => one !== name)
   const own = found
-    // A team's workers may be deployed beside the release.
+    // A team's workers may be deployed outside the release.
     .filter((one) => (isHere(one) && !others.some((other) => other === one.release)) || teamOfAccount(one, roles))
     // Flower reads only Airflow's own options.
     .filter(({ component }) => component !== 'flower' || hub.hub.airflow.options.size > 0)
@@ -110,7 +110,7 @@ export async function readRelease(
 
 const NO_TEMPLATE: ReleaseProblem = {
   severity: 'unchecked',
-  text: 'cannot read its pod_template_file, so the pods of tasks were not checked',
+  text: "could not read the scheduler's pod_template_file, so task pods were not checked",
   hint: 'mount the template from a ConfigMap, as the official chart does',
 }
 
@@ -135,7 +135,7 @@ async function check(hub: OpenHub, workload: AirflowWorkload, roles: Roles): Pro
     if (one === NO_SETTINGS && workload.component === UNKNOWN)
       return {
         severity: 'unchecked',
-        text: "has Airflow's image or variables and an unknown command, but none of Plenum's settings",
+        text: "the container has Airflow's image or variables, but runs an unrecognised command and has none of Plenum's settings",
         hint: ifNotAirflow(update, workload.main),
       }
     return one.hint === UPGRADE ? { ...one, hint: update } : one
@@ -148,18 +148,24 @@ async function checkInit(
   { view, isKnown }: AirflowWorkload['inits'][number],
   { wanted, all, hidden }: { wanted: RoleSettings; all: readonly RoleSettings[]; hidden: Hidden },
 ): Promise<ReleaseProblem[]> {
-  const its = `its init container ${view.container.name}`
+  const its = `init container ${view.container.name}`
   const named = await namedRole(view, all)
   const login = named?.role.login
   if (named !== undefined && (login === undefined || named === wanted || admitsAccount(login, workload.account)))
     return (await initProblems(view, named, all, hidden)).map((one) => ({ ...one, text: `${its}: ${one.text}` }))
-  const [text, hint] = [`${its} cannot log in to read Airflow's options`, initHint(workload, view, wanted.role)]
+  const [text, hint] = [
+    `${its} cannot log in to Vault to read Airflow's options`,
+    initHint(workload, view, wanted.role),
+  ]
   return isKnown
     ? [{ severity: 'error', text, hint }]
-    : [{ severity: 'warning', text: `${text}, and may run Airflow`, hint: ifNotAirflow(hint, view) }]
+    : [{ severity: 'warning', text: `${text}, and it might be running Airflow`, hint: ifNotAirflow(hint, view) }]
 }
 
-/** A team's by its queue, else by its settings, else by its account. */
+/**
+ * Returns the role that a workload should use. Its team is identified by its queue, then by its settings, then by its
+ * service account.
+ */
 function wantedRole(
   hub: OpenHub,
   workload: AirflowWorkload,
@@ -172,15 +178,18 @@ function wantedRole(
       purpose.kind === 'team' && workload.queues.includes(vaultNameOf(hub.hub, purpose.project)),
   )
   const team = ofQueue ?? (named?.role.purpose.kind === 'team' ? named : teamOfAccount(workload, roles))
-  // While a hub moves, the role that reads for all teams still works.
+  // With `teams: moving`, the role that reads for all teams is still valid.
   if (named?.role.purpose.kind === 'airflow') return named
   if (team !== undefined && !CENTRAL.has(workload.component)) return team
   const central = all.find(({ role }) => role.name === centralPodRole(hub).name)
-  if (central === undefined) throw new Error('the central role is no reader')
+  if (central === undefined) throw new Error('the central role is not among the reader roles')
   return central
 }
 
-/** In the release's own namespace, `home`, only an exact name counts: a pattern may cover central workloads by mistake. */
+/**
+ * Returns the team role that accepts the workload's service account. In the release's namespace, `home`, the name must
+ * match exactly, because a pattern could match central workloads by mistake.
+ */
 function teamOfAccount({ account }: AirflowWorkload, { all, home }: Roles): RoleSettings | undefined {
   return all.find(
     ({ role: { purpose, login } }) =>
@@ -205,7 +214,7 @@ function unchecked(error: unknown): ReleaseProblem {
     throw error
   const hint =
     error instanceof CommandError
-      ? 'you need permission to read the ConfigMaps and Secrets that its pods refer to'
+      ? 'you need permission to read the ConfigMaps and Secrets that the pods refer to'
       : undefined
-  return { severity: 'unchecked', text: `its settings were not checked: ${error.message}`, hint }
+  return { severity: 'unchecked', text: `could not check the workload's settings: ${error.message}`, hint }
 }

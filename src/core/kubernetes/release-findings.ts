@@ -1,8 +1,8 @@
-/** What `plenum verify --kubectl` finds in the cluster, as plain data. No finding holds a value. */
+/** The findings of `plenum verify --kubectl`, as plain data. Findings never contain secret values. */
 import { groupBy } from '../../base/collections/groups.ts'
 
 export interface ReleaseProblem {
-  /** `unchecked` fails like an error: it could have been one. */
+  /** `unchecked` fails verification just like `error`, because the skipped check might have found an error. */
   readonly severity: 'error' | 'unchecked' | 'warning'
   readonly text: string
   readonly hint: string | undefined
@@ -17,16 +17,16 @@ export interface ReleaseReport {
   readonly context: string
   readonly namespace: string
   readonly name: string
-  /** `role` is the one that it should use. */
+  /** The checked workloads. `role` is the role that each should use. */
   readonly workloads: readonly { readonly name: string; readonly account: string; readonly role: string }[]
   readonly findings: readonly ReleaseFinding[]
   readonly ok: boolean
 }
 
 export const UPGRADE =
-  'run `plenum adopt`, or merge the output of `plenum airflow config helm` into your values; then upgrade the release'
+  'run `plenum adopt` or merge the output of `plenum airflow config helm` into your values, then upgrade the release'
 
-/** Without repetitions, the worst first, and those with the same hint together. */
+/** Removes duplicates, sorts the most severe findings first, and groups findings with the same hint. */
 export function inOrder(findings: readonly ReleaseFinding[]): ReleaseFinding[] {
   const distinct = new Map(findings.map((one) => [`${one.kind} ${one.name} ${one.text}`, one]))
   const grouped = [...groupBy(distinct.values(), ({ hint }) => hint).values()].flat()

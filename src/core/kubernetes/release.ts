@@ -1,4 +1,7 @@
-/** Relates a Helm release to the hub's roles: its name and namespace, and the accounts that no role admits. Pure. */
+/**
+ * Matches a Helm release to the hub's roles: determines its name and namespace, and finds service accounts that their
+ * roles do not accept. Pure.
+ */
 import { wrongCall } from '../../base/findings/failure.ts'
 import { admitsAccount, type HubRole, serviceAccountsOf } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
@@ -7,15 +10,15 @@ import { currentSets, routed, setNameOf } from './chart-values.ts'
 import type { HubPods } from './hub-pods.ts'
 
 export interface ReleaseOptions {
-  /** Default: what the accounts in plenum.yaml suggest, else `airflow`. */
+  /** The release name. Default: inferred from the service accounts in plenum.yaml, or `airflow`. */
   readonly release?: string | undefined
-  /** The Kubernetes namespace. Default: the first in plenum.yaml, else `airflow`. */
+  /** The Kubernetes namespace. Default: the first namespace in plenum.yaml, or `airflow`. */
   readonly namespace?: string | undefined
 }
 
 const USUAL = 'airflow'
 
-/** @throws {CommandError} for a name that Kubernetes or Helm would refuse. */
+/** Returns the release's name and namespace. @throws {CommandError} if Kubernetes or Helm would reject either one. */
 export function placeOfRelease(
   { target }: Pick<OpenHub, 'target'>,
   options: ReleaseOptions,
@@ -29,11 +32,14 @@ export function placeOfRelease(
   const namespace = options.namespace ?? accounts.find((one) => !one.namespace.includes('*'))?.namespace ?? USUAL
   for (const [flag, given] of Object.entries({ release: name, namespace }))
     if (!/^[a-z\d](?:[a-z\d.-]{0,61}[a-z\d])?$/.test(given))
-      throw wrongCall(`--${flag} takes a name of lower-case letters, digits and hyphens`)
+      throw wrongCall(`invalid --${flag}: use only lower-case letters, digits and hyphens`)
   return { name, namespace }
 }
 
-/** The accounts of all pods but the workers of the teams with these queues, and those of former teams. */
+/**
+ * Returns the service accounts of the central pods. Excludes the workers of the teams with these queues and the workers
+ * of former teams.
+ */
 export function accountsBesideTeams(release: Release, queues: readonly string[]): string[] {
   const central = currentSets(release.values, []).filter((set) => !queues.includes(textAt(set, ['queue']) ?? ''))
   const others = workerSets(release.values).flatMap((set) =>
@@ -42,7 +48,7 @@ export function accountsBesideTeams(release: Release, queues: readonly string[])
   return centralAccounts(release, [...others, ...queues.map((queue) => setNameOf(queue, release.values))])
 }
 
-/** For each role of `pods`, in their order, the accounts that its pods have in this release. */
+/** Returns the service accounts that each role's pods use in this release, in the order of `HubPods.roles`. */
 export function accountsOfRoles({ teams }: Pick<HubPods, 'teams'>, release: Release): string[][] {
   return [
     accountsBesideTeams(
@@ -53,7 +59,7 @@ export function accountsOfRoles({ teams }: Pick<HubPods, 'teams'>, release: Rele
   ]
 }
 
-/** Pods with such an account cannot log in. */
+/** Returns the service accounts that their roles do not accept. Pods that use these accounts cannot log in. */
 export function unadmittedAccounts(
   pods: HubPods,
   release: Release,

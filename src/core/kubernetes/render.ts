@@ -1,4 +1,4 @@
-/** Writes a pod setup as text: chart values, a patch for plain manifests, or a `pod_override`. Pure. */
+/** Renders a pod setup as chart values, a patch for plain manifests, or a `pod_override`. Pure. */
 import { stringify } from 'yaml'
 import { envItems, POD_FILES } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -9,7 +9,9 @@ import { chartChanges } from './chart-values.ts'
 import { commonFolder, type PodSetup, teamFolder } from './pod-setup.ts'
 import { type RoutedTeam, teamEnv } from './team-policy.ts'
 
-/** Helm and Kubernetes read YAML 1.1, in which a bare `no` is a boolean. */
+/**
+ * Serializes as YAML 1.1, because Helm and Kubernetes use that version and would read an unquoted `no` as a boolean.
+ */
 export function kubernetesYaml(value: Json): string {
   return stringify(value, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false })
 }
@@ -22,13 +24,16 @@ export function renderChartValues(setup: PodSetup, release: Release): string {
 export interface PatchTarget {
   readonly containers: readonly string[]
   readonly initContainers: readonly string[]
-  /** Undefined keeps the workload's own. */
+  /** The service account to set. If undefined, the workload keeps its current account. */
   readonly account: string | undefined
 }
 
 const CA_ANNOTATION = 'plenum/ca'
 
-/** A strategic merge patch for a Deployment or StatefulSet. The CA is an annotation, so it needs no second object. */
+/**
+ * Renders a strategic merge patch for a Deployment or StatefulSet. The CA is stored in an annotation, so no separate
+ * object is needed.
+ */
 export function renderPatch(setup: PodSetup, { containers, initContainers, account }: PatchTarget): string {
   const fieldRef = { fieldPath: `metadata.annotations['${CA_ANNOTATION}']` }
   const { volumes, mounts } = commonFolder(setup, { downwardAPI: { items: [{ path: POD_FILES.ca, fieldRef }] } })
@@ -54,12 +59,18 @@ export function renderPatch(setup: PodSetup, { containers, initContainers, accou
   return `# To use: kubectl patch deployment NAME --patch-file THIS_FILE\n${kubernetesYaml({ spec: { template: { ...metadata, spec } } })}`
 }
 
-/** In a patch, an empty list is not the same as none. */
+/**
+ * Returns `{ [key]: items }`, or nothing if `items` is empty, because a patch treats an empty list differently from an
+ * omitted one.
+ */
 function some(key: string, items: readonly Json[]): Record<string, Json> {
   return items.length === 0 ? {} : { [key]: items }
 }
 
-/** Python for a task of the KubernetesExecutor. The chart's own pod template has the token and the CA. */
+/**
+ * Renders the Python `executor_config` for a KubernetesExecutor task. The chart's pod template already provides the
+ * token and the CA.
+ */
 export function renderPodOverride(team: RoutedTeam): string {
   const text = (value: string): string => JSON.stringify(value)
   const [mount] = teamFolder(team).mounts

@@ -1,20 +1,24 @@
 /**
- * Sends each team's tasks to that team's workers or pods, so that no DAG needs an edit. Pure.
+ * Generates an Airflow task policy that routes each team's tasks to that team's workers or pods, so that DAGs need no
+ * changes. Pure.
  *
- * This routes and does not enforce: a task that names a queue keeps it.
+ * The policy does not enforce isolation: a task that sets its own queue keeps it.
  */
 import { envItems } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { type TeamPods, teamFolder } from './pod-setup.ts'
 
 export const SHARED_ONLY =
-  'the chart has one triggerer and one DAG processor for all teams, so they read shared entries only, as do the default workers. Share what deferred tasks, DAG callbacks and top-level DAG code need'
+  'the chart runs one triggerer and one DAG processor for all teams. Like the default workers, they can read only shared entries. Share the entries that deferred tasks, DAG callbacks and top-level DAG code need'
 
 const BEGIN = '# BEGIN plenum'
 const END = '# END plenum'
 const BLOCK = new RegExp(String.raw`\n*^${BEGIN}\b[^]*?^${END}$\n?`, 'm')
 
-/** The team whose DAG file this is, by its path below the DAG folder. The policy below decides the same way. */
+/**
+ * Returns the team that owns a DAG file, based on its path under the DAG folder. The generated Python policy uses the
+ * same logic.
+ */
 export function teamOfDagFile(path: string, teams: readonly string[]): string | undefined {
   const parts = path.replace(/\.[^./]+$/, '').split('/')
   const names = parts.map((part) => part.toLowerCase().replaceAll('-', '_'))
@@ -23,7 +27,10 @@ export function teamOfDagFile(path: string, teams: readonly string[]): string | 
     .flatMap((name) => teams.filter((team) => team.replaceAll('-', '_') === name))[0]
 }
 
-/** `text` is that of airflow_local_settings.py. Without teams the policy is removed. */
+/**
+ * Adds or updates the policy in `text`, the contents of airflow_local_settings.py. If there are no teams, removes the
+ * policy.
+ */
 export function withTeamPolicy(text: string, teams: readonly RoutedTeam[], hasPods: boolean): string {
   const own = text.replace(BLOCK, '\n').trimEnd()
   if (teams.length === 0) return BLOCK.test(text) ? own : text
@@ -84,19 +91,24 @@ def _with_team_pod(config, team):
     return config
 `
 
-/** Only what differs from the chart's pod template: a repeated volume would make the pod invalid. */
+/**
+ * Returns only the pod settings that differ from the chart's pod template, because a duplicate volume would make the
+ * pod invalid.
+ */
 function podOverride(team: RoutedTeam): Readonly<Record<string, Json>> {
   const [mount] = teamFolder(team).mounts
   const secrets = mount === undefined ? [] : [{ name: mount.name, path: mount.mountPath, secret: team.secret ?? '' }]
   return { account: team.account, env: teamEnv(team), secrets }
 }
 
-/** The central configuration has the rest. */
+/**
+ * Returns the team-specific settings as environment variables. The other settings come from the central configuration.
+ */
 export function teamEnv({ settings }: TeamPods): ReturnType<typeof envItems> {
   return envItems(settings.filter(({ key }) => /^(?:secrets_backend|backend_kwargs)/.test(key)))
 }
 
-/** JSON without booleans and null is Python too. */
+/** Returns a Python literal. JSON is valid Python as long as it contains no booleans or null. */
 function literal(value: Json): string {
   return JSON.stringify(value)
 }

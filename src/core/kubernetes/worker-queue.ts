@@ -1,6 +1,6 @@
 /**
- * Makes a worker set listen to its queue. The chart's own `args` name it, but values often have a copy of older ones,
- * with which a team's tasks would stay queued. Pure.
+ * Ensures that a worker set listens to its queue. The chart's default `args` include the queue, but values files often
+ * contain a copy of older `args` that do not, which would leave a team's tasks queued forever. Pure.
  */
 import type { Json } from '../../base/sensitive/index.ts'
 import { type Mapping, valueAt } from '../../hub/value.ts'
@@ -8,7 +8,10 @@ import { type Mapping, valueAt } from '../../hub/value.ts'
 const WORKER = /\bcelery\s+worker\b/
 const QUEUE = /(?:^|\s)(?:-q|--queues)[\s=]+["']?([^\s"']+)/
 
-/** The `command` or `args` that the set needs, if any. Undefined if its start cannot be made to name the queue. */
+/**
+ * Returns the `command` or `args` that the set needs, or an empty mapping if no change is needed. Returns undefined if
+ * the queue cannot be added to its start command.
+ */
 export function queueSettings(set: Mapping, values: Json, queue: string): Mapping | undefined {
   const own = ['command', 'args'].flatMap((key) => {
     const words = [set, valueAt(values, ['workers', 'celery']), valueAt(values, ['workers'])]

@@ -1,4 +1,6 @@
-/** Says how to fix a workload: through the values if the official chart made it, else with a patch. */
+/**
+ * Builds hints for fixing a workload: through the values if the official chart created it, and otherwise with a patch.
+ */
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
 import type { HubRole } from '../../hub/index.ts'
 import { type AirflowWorkload, NOT_AIRFLOW } from './airflow-processes.ts'
@@ -6,7 +8,10 @@ import { BUILT_IN_OPTIONS, SWITCHES, variableOfOption } from './chart.ts'
 import type { ContainerView, GivenOption } from './container-view.ts'
 import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
 
-/** An option's value in Vault. The result itself is undefined if Vault could not be asked. */
+/**
+ * Reads an option's value from Vault. Resolves to `undefined` itself, rather than a wrapped `undefined`, if Vault could
+ * not be queried.
+ */
 export type StoredOption = (option: string) => Promise<Sensitive<Json | undefined> | undefined>
 
 export function updateHint(workload: AirflowWorkload, role: HubRole): string {
@@ -16,12 +21,12 @@ export function updateHint(workload: AirflowWorkload, role: HubRole): string {
 
 export function initHint(workload: AirflowWorkload, init: ContainerView, role: HubRole): string {
   return workload.isOfChart
-    ? 'give it the same settings as the main container; for a worker set, repeat its env in waitForMigrations.env'
+    ? "give the init container the same settings as the main container. For a worker set, repeat the set's env in waitForMigrations.env"
     : patchHint(workload, [init], role)
 }
 
 export function ifNotAirflow(hint: string, { container }: ContainerView): string {
-  return `${hint}. If it does not run Airflow, give its pod template the annotation ${NOT_AIRFLOW}: ${container.name}`
+  return `${hint}. If the container does not run Airflow, annotate its pod template with \`${NOT_AIRFLOW}: ${container.name}\``
 }
 
 function patchHint(
@@ -37,11 +42,14 @@ function patchHint(
     ...inits.map(({ container }) => `--init-container ${container.name}`),
   ].join(' ')
   return component === 'task'
-    ? `merge spec.template of \`${call}\` into the pod template`
+    ? `merge spec.template from the output of \`${call}\` into the pod template`
     : `patch the workload with the output of \`${call}\``
 }
 
-/** Compares the two values, because removing a Fernet key that Vault does not have makes stored secrets unreadable. */
+/**
+ * Returns the problem for a setting that overrides an option in Vault. It compares the two values first, because
+ * removing a Fernet key that Vault does not have makes stored secrets unreadable.
+ */
 export async function hiddenOption(
   { isOfChart }: Pick<AirflowWorkload, 'isOfChart'>,
   option: string,
@@ -52,7 +60,7 @@ export async function hiddenOption(
   const remove = hasSwitch ? `set ${SWITCHES}.${given.from}: false` : 'remove that setting'
   const problem = (result: string, hint: string): ReleaseProblem => ({
     severity: 'error',
-    text: `${given.from} hides the option ${option} in Vault; ${result}`,
+    text: `${given.from} overrides the option ${option} in Vault (${result})`,
     hint,
   })
   const inCluster = given.form === '' ? await given.read() : undefined
@@ -61,5 +69,5 @@ export async function hiddenOption(
     return problem('the values could not be compared', `make sure that Vault has the cluster's value, then ${remove}`)
   return inVault.reveal() === inCluster
     ? problem('the values are equal', remove)
-    : problem('the values differ', `store the cluster's value in Vault and verify again. Only then ${remove}`)
+    : problem('the values differ', `store the cluster's value in Vault and verify again. After that, ${remove}`)
 }

@@ -1,6 +1,6 @@
 /**
- * Compares the settings of a container with those that Plenum writes for a role. Files may be at any path, as long as the
- * pod has them there.
+ * Compares a container's settings with the settings that Plenum writes for a role. File paths may differ, as long as
+ * the files exist at those paths in the pod.
  */
 import { posix } from 'node:path'
 import { AGENT_TOKEN, type AirflowSetting, backendKwargs, POD_FILES, secretsSettings } from '../../airflow/index.ts'
@@ -21,14 +21,14 @@ type Kwargs = Readonly<Record<string, Json | undefined>>
 export interface RoleSettings {
   readonly role: HubRole
   readonly settings: readonly AirflowSetting[]
-  /** For a container that reads from Vault directly. */
+  /** The expected keyword arguments of a container that reads from Vault directly. */
   readonly kwargs: Kwargs
-  /** All that lead to this Vault. */
+  /** The valid addresses of this Vault. */
   readonly addresses: readonly (Json | undefined)[]
-  /** Those that only an agent is given. */
+  /** The addresses of the other nodes, which only an agent uses. */
   readonly otherNodes: readonly string[]
   readonly ca: string | undefined
-  /** This machine's, for AppRole. */
+  /** This machine's AppRole credentials for the role. */
   readonly credentials: Credentials | undefined
 }
 
@@ -39,7 +39,7 @@ export function settingsOfRole(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
     settings.find(({ key }) => key === 'backend_kwargs')?.value ??
     backendKwargs({ ...options, roleId: '-', secretId: sensitive('-') }).reveal()
   const kwargs = JSON.parse(text) as Kwargs
-  // VAULT_ADDR may be a forwarded port, which pods do not use.
+  // Also accept the address in plenum.yaml, because VAULT_ADDR may be a forwarded port that pods do not use.
   const declared = hub.target.kind === 'remote' ? [hub.target.airflowAddress ?? hub.target.address] : []
   return {
     role,
@@ -54,13 +54,16 @@ export function settingsOfRole(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
 
 const KWARGS = 'secrets.backend_kwargs'
 
-/** The role that the container's settings are for, if it is one of `all`. */
+/** Returns the role in `all` that the container is configured to use, if any. */
 export async function namedRole(view: ContainerView, all: readonly RoleSettings[]): Promise<RoleSettings | undefined> {
   const found = await readKwargs(view, await view.option(KWARGS))
   return 'kwargs' in found ? roleOfKwargs(found.kwargs, all) : undefined
 }
 
-/** AppRole's kwargs have no name of a role, but each role reads other folders. */
+/**
+ * Identifies the role from keyword arguments. With AppRole they contain no role name, so the role is identified by its
+ * `connections_path`.
+ */
 function roleOfKwargs(kwargs: Kwargs, all: readonly RoleSettings[]): RoleSettings | undefined {
   const name = kwargs['kubernetes_role'] ?? kwargs['jwt_role']
   return name === undefined
@@ -68,9 +71,11 @@ function roleOfKwargs(kwargs: Kwargs, all: readonly RoleSettings[]): RoleSetting
     : all.find(({ role }) => role.name === name)
 }
 
-export const NO_SETTINGS: ReleaseProblem = error("has none of Plenum's settings, so it does not read Vault")
+export const NO_SETTINGS: ReleaseProblem = error(
+  "the container has none of Plenum's settings, so it does not read from Vault",
+)
 
-/** The problem of a setting that Airflow prefers to the option in Vault. */
+/** Builds the problem for a setting that takes precedence over an option in Vault. */
 export type Hidden = (option: string, given: GivenOption) => Promise<ReleaseProblem>
 
 export async function settingsProblems(
@@ -82,16 +87,18 @@ export async function settingsProblems(
   const backend = wanted.settings.find(({ key }) => key === 'backend')?.value
   if ((await (await view.option('secrets.backend'))?.read()) !== backend) return [NO_SETTINGS]
   const problems = await kwargsProblems(view, KWARGS, wanted, all)
-  // The tasks of Airflow 3 prefer this backend.
+  // In Airflow 3, tasks use the `[workers]` backend in preference to the `[secrets]` backend.
   const ofTasks = await (await view.option('workers.secrets_backend'))?.read()
   if (ofTasks === backend) problems.push(...(await kwargsProblems(view, 'workers.secrets_backend_kwargs', wanted, all)))
-  else if (ofTasks) problems.push(error('gives its tasks another backend than Vault, in [workers] secrets_backend'))
+  else if (ofTasks) problems.push(error('[workers] secrets_backend sets a backend other than Vault for tasks'))
   else if (problems.length === 0 && wanted.settings.some(({ section }) => section === 'workers'))
-    problems.push(error('lacks [workers] secrets_backend, which its tasks need'))
+    problems.push(error('[workers] secrets_backend is not set, but tasks need it'))
   return [...problems, ...(await optionProblems(view, wanted, hidden))]
 }
 
-/** An init container uses the backend only for Airflow's own options, which every role reads. */
+/**
+ * Checks an init container's settings. It uses the backend only for Airflow's own options, which every role may read.
+ */
 export async function initProblems(
   view: ContainerView,
   named: RoleSettings,
@@ -111,12 +118,12 @@ async function optionProblems(
     const option = `${section}.${key.replace(/_secret$/, '')}`
     const given = await view.option(option)
     if (given !== undefined && given.form !== '_secret') problems.push(await hidden(option, given))
-    else if ((await given?.read()) !== value) problems.push(error(`does not read the option ${option} from Vault`))
+    else if ((await given?.read()) !== value) problems.push(error(`the option ${option} is not read from Vault`))
   }
   return problems
 }
 
-/** Their values differ between machines, and are checked on their own. */
+/** Keyword arguments whose values differ between machines. They are checked separately. */
 const LOCAL: ReadonlySet<string> = new Set([
   'kubernetes_jwt_path',
   'jwt_token_path',
@@ -147,13 +154,16 @@ function differingKeys(wanted: Kwargs, kwargs: Kwargs, isAddress: (url: Json | u
   return Object.keys({ ...wanted, ...kwargs }).filter((key) => {
     const [ours, theirs] = [wanted[key], kwargs[key]]
     if (key === 'url') return !isAddress(theirs)
-    // A user's own additions, such as `timeout`, do not change what is read.
+    // Ignore arguments that the user added, such as `timeout`, unless they affect what is read.
     if (ours === undefined && !/^(?:namespace|auth_mount_point|global_secrets_path)$/.test(key)) return false
     return LOCAL.has(key) ? typeof ours !== typeof theirs : !isSameJson(ours, theirs)
   })
 }
 
-/** With an agent, the keyword arguments say only what to read. How to reach Vault and log in is up to the agent. */
+/**
+ * The keyword arguments that select what to read. With an agent only these matter, because the agent handles the
+ * connection and the login.
+ */
 const WHAT_TO_READ = /^(?:mount_point|kv_engine_version|(?:connections|variables|config|use_team_secrets)_path)$/
 
 async function agentProblems(view: ContainerView, kwargs: Kwargs, wanted: RoleSettings): Promise<ReleaseProblem[]> {
@@ -163,7 +173,7 @@ async function agentProblems(view: ContainerView, kwargs: Kwargs, wanted: RoleSe
   const agent = findAgent(view, kwargs['url'])
   if (!('file' in agent)) return [agent]
   const problems = await agentFileProblems(agent.view, agent.file, agent.folder, wanted)
-  return problems.map((one) => ({ ...one, text: `its agent: ${one.text}` }))
+  return problems.map((one) => ({ ...one, text: `agent sidecar: ${one.text}` }))
 }
 
 async function agentFileProblems(
@@ -186,7 +196,7 @@ async function agentFileProblems(
   }).flatMap(([key, isRight]) => (isRight ? [] : key))
   if (differing.length > 0) return [outdated(differing)]
   if (platform === undefined)
-    return [{ severity: 'unchecked', text: 'its AppRole credentials were not checked', hint: IN_POD }]
+    return [{ severity: 'unchecked', text: 'the AppRole credentials were not checked', hint: IN_POD }]
   const at = (name: string | undefined): string | undefined => name && posix.join(folder, name)
   return fileProblems(
     view,
@@ -196,11 +206,11 @@ async function agentFileProblems(
 }
 
 function otherRole(name: string, { role }: RoleSettings): ReleaseProblem {
-  return error(`has the settings of role ${visible(name)} instead of ${role.name}`)
+  return error(`the settings are for role ${visible(name)}, expected ${role.name}`)
 }
 
 function outdated(keys: readonly string[]): ReleaseProblem {
-  return error(`has outdated settings: ${keys.join(', ')}`)
+  return error(`outdated settings: ${keys.join(', ')}`)
 }
 
 async function readKwargs(
@@ -208,11 +218,11 @@ async function readKwargs(
   given: GivenOption | undefined,
 ): Promise<{ kwargs: Kwargs } | ReleaseProblem> {
   let text = await given?.read()
-  if (given === undefined || !text) return error("has no keyword arguments for Vault's backend")
+  if (given === undefined || !text) return error('no keyword arguments are set for the Vault secrets backend')
   if (given.form !== '') {
     const path = /^cat '?(\/[^\s']+)'?$/.exec(text)?.[1]
     const file = path === undefined ? undefined : await view.file(path)
-    if (file?.kind === 'missing') return error(`has no file ${path}`, CREATE_SECRETS)
+    if (file?.kind === 'missing') return error(`file ${path} not found in the container`, CREATE_SECRETS)
     if (file?.kind !== 'text')
       return {
         severity: 'unchecked',
@@ -239,11 +249,11 @@ async function fileProblems(
     const isToken = key.endsWith('_path')
     const needsMount = isToken || path.startsWith(`${POD_FILES.folder}/`)
     if (file.kind === 'missing' || (file.kind === 'unmounted' && needsMount))
-      problems.push(error(`has no file ${visible(path)}`))
+      problems.push(error(`file ${visible(path)} not found in the container`))
     else if (file.kind === 'unknown' || file.kind === 'unmounted')
       problems.push({
         severity: isToken ? 'unchecked' : 'warning',
-        text: `cannot check ${visible(path)}: it comes from the image or from another kind of volume`,
+        text: `cannot check ${visible(path)}: the file comes from the image or from a volume that Plenum cannot inspect`,
         hint: IN_POD,
       })
     else if (isToken && login !== undefined && serviceAccountsOf(login).length > 0) {
@@ -262,33 +272,37 @@ function caProblems(path: string, mounted: string, ca = ''): ReleaseProblem[] {
   const lacking = ours.filter((one) => !theirs.includes(one)).length
   if (lacking === 0) return []
   return lacking === ours.length
-    ? [error(`${visible(path)} lacks Vault's CA`)]
+    ? [error(`${visible(path)} does not contain Vault's CA certificate`)]
     : [
         {
           severity: 'warning',
-          text: `${visible(path)} lacks ${lacking} of Vault's ${ours.length} CA certificates`,
+          text: `${visible(path)} is missing ${lacking} of Vault's ${ours.length} CA certificates`,
           hint: UPGRADE,
         },
       ]
 }
 
-/** No login is made with the pod's secret ID, because it may have few uses, and failures lock the role. */
+/**
+ * Compares the pod's AppRole credentials with this machine's. It does not log in with the pod's secret ID, because that
+ * may have a limited number of uses, and failed logins can lock the role.
+ */
 function credentialProblems(kwargs: Kwargs, { role, credentials }: RoleSettings): ReleaseProblem[] {
   if (kwargs['auth_type'] !== 'approle') return []
   if (credentials !== undefined && kwargs['role_id'] !== credentials.roleId)
-    return [error(`has another role ID than ${role.name}`, CREATE_SECRETS)]
+    return [error(`the role ID does not belong to role ${role.name}`, CREATE_SECRETS)]
   if (kwargs['secret_id'] === credentials?.secretId.reveal()) return []
   return [
     {
       severity: 'unchecked',
-      text: "has another secret ID than this machine's, and it was not tried",
+      text: "the pod's secret ID differs from this machine's and was not tested",
       hint: CREATE_SECRETS,
     },
   ]
 }
 
-const CREATE_SECRETS = '`plenum airflow config helm` or `patch` prints the commands that create or update the Secrets'
-const IN_POD = 'check it in the pod, with `airflow connections get`'
+const CREATE_SECRETS =
+  'run `plenum airflow config helm` (or `patch`) to print the commands that create or update the Secrets'
+const IN_POD = 'run `airflow connections get` in the pod to check manually'
 
 function error(text: string, hint = UPGRADE): ReleaseProblem {
   return { severity: 'error', text, hint }

@@ -1,4 +1,4 @@
-/** Reads what a namespace runs, and the values that its containers get from Secrets. */
+/** Reads the workloads in a namespace, and the values that their containers get from Secrets. */
 import { parseDocument } from 'yaml'
 import { z } from 'zod'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -72,7 +72,7 @@ const WORKLOAD = z.object({
 })
 const DATA = z.object({ data: TEXTS.default({}) })
 
-/** A Deployment or StatefulSet. Its variables may hold secrets. */
+/** A Deployment or StatefulSet. Its environment variables may contain secrets. */
 export interface Workload {
   readonly kind: string
   readonly metadata: { readonly name: string; readonly labels: Texts }
@@ -125,20 +125,23 @@ export type FileSource = Optional<{
   }>
 }>
 
-/** A pod template file, in which Helm leaves keys without a value. Undefined if it is no pod. */
+/**
+ * Parses a pod template file, ignoring the keys without a value that Helm leaves in it. Returns undefined if the file
+ * is not a valid pod.
+ */
 export function parsePodTemplate(yaml: string): Pod | undefined {
   const document = parseDocument(yaml, { version: '1.1', uniqueKeys: false })
   if (document.errors.length > 0) return undefined
   return POD.safeParse(document.toJS({ reviver: (_, value) => value ?? undefined })).data
 }
 
-/** @throws {CommandError} */
+/** Lists the Deployments and StatefulSets in a namespace. @throws {CommandError} */
 export async function readWorkloads(kubectl: Kubectl, namespace: string): Promise<Sensitive<Workload[]>> {
   const text = await kubectl.run(['get', 'deployments,statefulsets', `--namespace=${namespace}`, '--output=json'])
   return text.map((json) => parsed(z.object({ items: z.array(WORKLOAD) }), json).items)
 }
 
-/** Undefined if there is no such Secret or key. @throws {CommandError} */
+/** Reads one key of a Secret. The value is undefined if the Secret or the key does not exist. @throws {CommandError} */
 export async function readSecretKey(
   kubectl: Kubectl,
   namespace: string,
@@ -147,12 +150,15 @@ export async function readSecretKey(
   return (await readData(kubectl, namespace, 'secret', name)).map((data) => data[key])
 }
 
-/** The decoded data of a Secret or ConfigMap. Empty if there is none. @throws {CommandError} */
+/**
+ * Returns the decoded data of a Secret or ConfigMap, or an empty object if it does not exist.
+ * @throws {CommandError}
+ */
 export async function readData(...object: Parameters<typeof findData>): Promise<Sensitive<Texts>> {
   return (await findData(...object)).map((data) => data ?? {})
 }
 
-/** Undefined if there is no such object. @throws {CommandError} */
+/** Returns the decoded data of a Secret or ConfigMap, or undefined if it does not exist. @throws {CommandError} */
 export async function findData(
   kubectl: Kubectl,
   namespace: string,

@@ -1,4 +1,7 @@
-/** Finds a cluster's administrators, including those who were shut out. Other users of their mount are left out. */
+/**
+ * Finds a cluster's administrators, including those whose access was revoked. Other users of the same auth mount are
+ * omitted.
+ */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { ADMINISTRATORS, personPolicy } from '../../hub/index.ts'
 import { listPolicies, listUsers, readAuthMounts, readUserPolicies } from '../../vault/index.ts'
@@ -12,9 +15,9 @@ export interface Administrator {
   readonly canSignIn: boolean
 }
 
-export const AS_ADMINISTRATOR = 'run it as an administrator, after `plenum login --admin`'
+export const AS_ADMINISTRATOR = 'run `plenum login --admin`, then run this command again as an administrator'
 
-/** `hidden` if there may be some that this token cannot see. */
+/** Returns the administrators, or `hidden` if there may be administrators that this token cannot see. */
 export async function readAdministrators({ hub, client, signal }: PeopleVault): Promise<Administrator[] | 'hidden'> {
   const { mount, policy } = ADMINISTRATORS
   const found = await unlessDenied(async () => {

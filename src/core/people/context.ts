@@ -1,5 +1,6 @@
 /**
- * What the steps of this folder work with. `plenum people` and the web UI both take them, so nothing here needs Node.
+ * Types shared by the access changes in this folder. Both `plenum people` and the web UI run these changes, so nothing
+ * here depends on Node.
  */
 import type { PeopleHub } from '../../hub/index.ts'
 import type { VaultRequester } from '../../vault/index.ts'
@@ -12,10 +13,13 @@ export interface PeopleVault extends OperationOptions {
   readonly client: VaultRequester
 }
 
-/** Adds to the revocation log. It reports a failure as a warning, and does not throw. */
+/** Adds a removal to the revocation log. A failure is reported as a warning and not thrown. */
 export type LogRemoval = (removal: Revocation) => Promise<void>
 
-/** Logs before the last step, so that a run that was cut off earlier leaves work for a second run, which logs too. */
+/**
+ * Runs `log` right before the last step. If a run is interrupted before it logs, at least one step remains, so the next
+ * run writes the log entry.
+ */
 export function withLog(steps: readonly AccessStep[], log: () => Promise<void>): AccessStep[] {
   const last = steps.findLast(({ says }) => says.length > 0)
   return steps.map((step) => (step === last ? { ...step, take: () => log().then(() => step.take()) } : step))

@@ -1,4 +1,7 @@
-/** A confined token may not write users, groups or policies. This says what Vault's administrator runs instead. */
+/**
+ * A confined token may not write users, groups or policies. This module reports what Vault's administrator must run
+ * instead.
+ */
 import { CommandError } from '../../base/findings/failure.ts'
 import { command } from '../admin/shell.ts'
 import { rightsOn } from '../apply/index.ts'
@@ -7,7 +10,8 @@ import type { PeopleVault } from './context.ts'
 import { type AccessChange, grantsAsked } from './grants.ts'
 
 /**
- * For a confined hub. `name` is that of a person in Vault, and undefined for a group. An administrator's token passes.
+ * In a confined hub, throws an error with instructions unless the token has an administrator's permissions. `name` is
+ * the person's user name in Vault, or undefined for a group.
  * @throws {CommandError | VaultError}
  */
 export async function requireAdministrator(
@@ -25,12 +29,17 @@ export async function requireAdministrator(
     command('policy', 'delete', personPolicy(hub, person).name),
   ]
   const hint = [
-    "Vault's administrator runs the same command, with their token in VAULT_TOKEN",
+    "ask Vault's administrator to run the same command with their token in VAULT_TOKEN",
     ...(policies.length === 0
       ? []
-      : [`or attaches to their existing login: ${policies.join(', ')} (\`plenum admin --with-people\` prints them)`]),
+      : [
+          `or to attach these policies to the existing login: ${policies.join(', ')} (\`plenum admin --with-people\` prints them)`,
+        ]),
     ...(change.kind === 'remove' && name !== undefined
-      ? ["or runs these, which also sign out the hub's other people:", ...removal(name).map((line) => `  ${line}`)]
+      ? [
+          "or to run these commands, which also log out the hub's other users:",
+          ...removal(name).map((line) => `  ${line}`),
+        ]
       : []),
   ]
   throw new CommandError(

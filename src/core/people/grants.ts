@@ -1,7 +1,8 @@
 /**
  * Decides which policies a person or a group has after a change.
  *
- * Invariant: only policies for people that Plenum wrote for this hub are given or taken. All others stay.
+ * Invariant: only the access policies that Plenum wrote for this hub are granted or revoked. Other policies are not
+ * changed.
  */
 import { isMarkedPolicy } from '../apply/index.ts'
 import {
@@ -19,7 +20,9 @@ import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { warn } from '../runtime/observer.ts'
 import type { PeopleVault } from './context.ts'
 
-/** `add` sets the role for the named projects and leaves the others; `change` takes every other role away. */
+/**
+ * `add` sets the role in the listed projects and keeps roles in other projects. `change` also revokes all other roles.
+ */
 export type AccessChange =
   | { readonly kind: 'add' | 'change'; readonly right: PersonRole; readonly projects: readonly string[] | 'all' }
   | { readonly kind: 'remove' }
@@ -29,7 +32,7 @@ export interface PolicyChange {
   readonly taken: readonly string[]
 }
 
-/** @throws {CommandError} for a policy that cannot be given */
+/** Returns the policies to grant and to revoke. @throws {CommandError} if a policy cannot be granted */
 export async function decidePolicies(
   at: PeopleVault,
   present: readonly string[],
@@ -44,7 +47,7 @@ export async function decidePolicies(
     if (wanted.includes(name) || !isGrantPolicy(hub, name)) continue
     const held = grantNamed(hub, name)
     if (change.kind === 'add' && !grants.some(({ project }) => held !== undefined && held.project === project)) continue
-    // The name alone may also be that of a hub whose name begins like this one's.
+    // Check the policy's text too, because the name could belong to another hub whose name starts with this hub's name.
     const text = await readPolicy(client, name, signal)
     if (text === undefined || isMarkedPolicy(hub, text)) taken.push(name)
   }
@@ -55,15 +58,15 @@ export function policiesAfter(present: readonly string[], { given, taken }: Poli
   return [...new Set([...present.filter((name) => !taken.includes(name)), ...given])]
 }
 
-/** One line for each role that is given or taken. */
+/** Returns one line for each role that is granted or revoked. */
 export function describePolicies(hub: PeopleHub, who: string, { given, taken }: PolicyChange): string[] {
   const words = (name: string): string => {
     const grant = grantNamed(hub, name)
     return grant === undefined ? `policy ${name}` : `${describeGrant(grant)} (policy ${name})`
   }
   return [
-    ...taken.map((name) => `take from ${who}: ${words(name)}`),
-    ...given.map((name) => `give ${who}: ${words(name)}`),
+    ...taken.map((name) => `revoke from ${who}: ${words(name)}`),
+    ...given.map((name) => `grant ${who}: ${words(name)}`),
   ]
 }
 
@@ -76,20 +79,24 @@ export function grantNamed(hub: PeopleHub, policy: string): Grant | undefined {
 }
 
 export function notPlenums(what: string): CommandError {
-  return new CommandError('people-name-taken', `${what} was not made by Plenum for this hub, and is left alone`, {
-    hint: 'have its owner rename or remove it; then run `plenum apply`, and this again',
-  })
+  return new CommandError(
+    'people-name-taken',
+    `${what} already exists and was not created by Plenum for this hub, so it was not changed`,
+    {
+      hint: 'ask its owner to rename or remove it, then run `plenum apply` and try again',
+    },
+  )
 }
 
 export function nobodyNamed(who: string): CommandError {
-  return new CommandError('people-unknown', `${who} is not among the people of this hub`, {
-    hint: '`plenum people` lists them; `plenum access` also shows access that was given in other ways',
+  return new CommandError('people-unknown', `${who} not found among this hub's users and groups`, {
+    hint: 'run `plenum people` to list users and groups, or `plenum access` to include access granted in other ways',
   })
 }
 
 export function changedMeanwhile(who: string): CommandError {
-  return new CommandError('people-changed-meanwhile', `somebody else has just changed the access of ${who}`, {
-    hint: 'see `plenum people`, and run it again',
+  return new CommandError('people-changed-meanwhile', `another user has just changed the access of ${who}`, {
+    hint: 'check the current access with `plenum people`, then try again',
   })
 }
 
@@ -99,7 +106,7 @@ export function grantsAsked(hub: PeopleHub, change: AccessChange): Grant[] {
   if (projects === 'all') return [{ right }]
   if (projects.length === 0) {
     const hint = `add --all-projects, or --project with one of: ${hub.projects.map(({ name }) => name).join(', ')}`
-    throw wrongCall('missing the projects that the role is for', hint)
+    throw wrongCall('no project specified for the role', hint)
   }
   return [...new Set(projects)].map((project) => ({ right, project }))
 }
@@ -108,8 +115,8 @@ async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant:
   const name = grantPolicy(hub, grant)
   const text = await readPolicy(client, name, signal)
   if (text === undefined)
-    throw new CommandError('people-policy-missing', `Vault has no policy ${name} yet`, {
-      hint: "the operator's `plenum apply` writes it",
+    throw new CommandError('people-policy-missing', `policy ${name} does not exist in Vault yet`, {
+      hint: "ask the hub's operator to run `plenum apply`, which creates the policy",
     })
   if (!isMarkedPolicy(hub, text)) throw notPlenums(`policy ${name}`)
   if (grant.project === undefined) return
@@ -117,8 +124,8 @@ async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant:
   if (singlePathsOf(hub, grant.project) !== undefined && !lacksShared) return
   warn(
     observer,
-    `project ${grant.project} has too many entries outside its own folders and prefix: this role leaves them out`,
-    'give the role with --all-projects, or give each project its own folders with  teams: apart',
+    `project ${grant.project} has too many entries outside its own folders and prefix, so this role does not cover those entries`,
+    'grant the role with --all-projects, or set `teams: apart` to give each project its own folders',
     'people-project-too-large',
   )
 }

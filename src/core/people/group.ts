@@ -1,10 +1,10 @@
 /**
- * Gives, changes and takes the access of a group of the Vault's OIDC provider. The hub's role admits the group's members,
- * and an external identity group carries the policies.
+ * Grants, changes and revokes access for a group from Vault's OIDC provider. The hub's OIDC role lets the group's
+ * members log in, and an external identity group has the policies.
  *
- * Vault allows one identity group for each name of the provider, so the group may be somebody else's already. Then it gets
- * and loses this hub's policies, and nothing else of it changes. Whoever may write groups can give any policy to anybody;
- * that is why the operator's policy does not allow it.
+ * Vault allows only one identity group per provider group, so one may already exist that Plenum did not create. In that
+ * case only this hub's policies are added to it or removed from it. Anyone who may write groups can grant any policy to
+ * any user, which is why the `operator` policy does not allow it.
  */
 import { HUB, isMarkedFor, MANAGED_BY, namePrefix, oidcRole } from '../../hub/index.ts'
 import {
@@ -41,9 +41,9 @@ import { admitting, callbacksOf, describeClaims, groupsOf, newRole } from './oid
 
 export interface GroupSettings {
   readonly isConfined: boolean
-  /** The web UI of the environment, such as `https://plenum.example.com/ui/prod`. */
+  /** The URL of the environment's web UI, such as `https://plenum.example.com/ui/prod`. */
   readonly page: string
-  /** Below `auth/`. Default: the Vault's only method of type `oidc`. */
+  /** The OIDC method's path under `auth/`. Default: Vault's only method of type `oidc`. */
   readonly oidcMount?: string | undefined
   readonly log: LogRemoval
 }
@@ -51,20 +51,23 @@ export interface GroupSettings {
 interface GroupState extends PeopleVault {
   readonly mount: string
   readonly alias: GroupAlias
-  /** The group in messages. */
+  /** How messages refer to the group. */
   readonly who: string
   readonly role: JsonRecord | undefined
   readonly group: IdentityGroup | undefined
 }
 
-/** @throws {CommandError} */
+/** Validates a group name. @throws {CommandError} */
 export function checkGroupName(name: string): void {
   if (/^[^\p{C}*]{1,256}$/u.test(name) && name.trim() === name) return
-  const hint = 'write it as your OIDC provider reports it, without *'
-  throw wrongCall(`${JSON.stringify(name)} cannot be the name of a group`, hint)
+  const hint = 'use the name exactly as your OIDC provider reports it, without * wildcards'
+  throw wrongCall(`invalid group name ${JSON.stringify(name)}`, hint)
 }
 
-/** Only reads. `name` has passed `checkGroupName`. @throws {CommandError | VaultError} */
+/**
+ * Returns the steps that change a group's access, without executing them. `name` must have passed `checkGroupName`.
+ * @throws {CommandError | VaultError}
+ */
 export async function planGroup(
   at: PeopleVault,
   name: string,
@@ -83,12 +86,12 @@ export async function planGroup(
 function explainDenial(cause: unknown): never {
   if (!(cause instanceof VaultError) || cause.code !== 'vault-denied') throw cause
   throw new CommandError('people-needs-administrator', `this token may not ${cause.method} ${cause.path}`, {
-    hint: "groups belong to the whole Vault: run it with an administrator's token in VAULT_TOKEN",
+    hint: "groups affect all of Vault, so run this command with an administrator's token in VAULT_TOKEN",
     cause,
   })
 }
 
-/** The steps of `plenum people remove --group`. @throws {CommandError | VaultError} */
+/** Returns the steps of `plenum people remove --group`. @throws {CommandError | VaultError} */
 export async function groupRemoval(at: PeopleVault, name: string, oidcMount: string): Promise<AccessStep[]> {
   const { mount, accessor } = await findMethod(at, oidcMount)
   return decide(await find(at, mount, { name, accessor }), { kind: 'remove' }, '')
@@ -101,7 +104,7 @@ async function findMethod({ client, signal }: PeopleVault, named: string | undef
   const [method] = methods
   if (method === undefined) throw noOidc(`has no OIDC method${named === undefined ? '' : ` at auth/${named}`}`)
   if (methods.length === 1) return method
-  const hint = `choose one with --oidc-mount: ${methods.map(({ mount }) => mount).join(', ')}`
+  const hint = `pass --oidc-mount with one of: ${methods.map(({ mount }) => mount).join(', ')}`
   throw wrongCall('this Vault has several OIDC methods', hint)
 }
 
@@ -114,7 +117,10 @@ async function find(at: PeopleVault, mount: string, alias: GroupAlias): Promise<
   return { ...at, mount, alias, who, role, group: await findGroup(client, alias, signal) }
 }
 
-/** The role learns of a group first and forgets it last, so a group with rights is always listed. */
+/**
+ * Returns the steps in order. A group is added to the OIDC role first and removed from it last, so that the role always
+ * lists every group that has access.
+ */
 async function decide(found: GroupState, change: AccessChange, callback: string): Promise<AccessStep[]> {
   const { role = {}, group, alias, who } = found
   const policies = await decidePolicies(found, group?.policies ?? [], change)
@@ -125,7 +131,10 @@ async function decide(found: GroupState, change: AccessChange, callback: string)
   return [await admissionStep(found, callback), ...creation, policyStep(found, policies)]
 }
 
-/** Vault has no check-and-set here. So this step, like the others, reads once more right before it writes. */
+/**
+ * Returns the step that adds the group to the OIDC role. Vault has no check-and-set for roles, so like the other steps
+ * it reads again right before writing.
+ */
 async function admissionStep(
   { hub, client, signal, mount, alias, who, role }: GroupState,
   callback: string,
@@ -135,11 +144,11 @@ async function admissionStep(
   const base = role ?? newRole(model === undefined ? undefined : await readRole(client, mount, model, signal))
   return {
     says: [
-      ...(role === undefined ? [`make role ${name} at auth/${mount}, which knows ${describeClaims(base)}`] : []),
-      ...(groupsOf(base).includes(alias.name) ? [] : [`let members of ${who} sign in with role ${name}`]),
+      ...(role === undefined ? [`create role ${name} at auth/${mount}, which identifies ${describeClaims(base)}`] : []),
+      ...(groupsOf(base).includes(alias.name) ? [] : [`allow members of ${who} to sign in with role ${name}`]),
       ...(callbacksOf(base).includes(callback)
         ? []
-        : [`let sign-ins return to ${callback} (allow it at your provider too)`]),
+        : [`allow the redirect URI ${callback} (also allow it at your OIDC provider)`]),
     ],
     async take() {
       const now = (await readRole(client, mount, name, signal)) ?? admitting(base, [])
@@ -150,7 +159,10 @@ async function admissionStep(
   }
 }
 
-/** The role stays when its last group goes, with what an administrator has set in it. It then admits nobody. */
+/**
+ * Returns the step that removes the group from the OIDC role. The role is kept even without groups, to preserve an
+ * administrator's settings, and then accepts no logins.
+ */
 function dismissalStep({ hub, client, signal, mount, alias, who }: GroupState): AccessStep {
   const name = oidcRole(hub)
   return {
@@ -170,7 +182,7 @@ async function creationStep({ hub, client, signal, mount, alias }: GroupState): 
   if (begun !== undefined && (begun.hasAlias || !isMarkedFor(begun.metadata, hub.name)))
     throw notPlenums(`identity group ${JSON.stringify(name)}`)
   return {
-    says: [`make identity group ${JSON.stringify(name)}`],
+    says: [`create identity group ${JSON.stringify(name)}`],
     async take() {
       const metadata = { [MANAGED_BY]: 'plenum', [HUB]: hub.name }
       const id = begun?.id ?? (await createGroup(client, { name, metadata }, signal))
@@ -179,7 +191,10 @@ async function creationStep({ hub, client, signal, mount, alias }: GroupState): 
   }
 }
 
-/** A group that Plenum made goes with its last policy, unless somebody has made it a member of another. */
+/**
+ * Returns the step that updates the group's policies. A group that Plenum created is deleted when its last policy is
+ * removed, unless it is a member of another group.
+ */
 function policyStep({ hub, client, signal, alias, who, group }: GroupState, change: PolicyChange): AccessStep {
   const isSpent = ({ policies, hasParents, metadata }: IdentityGroup): boolean =>
     policiesAfter(policies, change).length === 0 && !hasParents && isMarkedFor(metadata, hub.name)
@@ -197,6 +212,6 @@ function policyStep({ hub, client, signal, alias, who, group }: GroupState, chan
 
 function noOidc(what: string): CommandError {
   return new CommandError('people-no-oidc', `this Vault ${what}`, {
-    hint: 'its administrator sets OIDC up; the embedded server has none. Without --group a person gets a password',
+    hint: "ask Vault's administrator to set up OIDC (the embedded server does not support it), or omit --group to add a user with a password",
   })
 }

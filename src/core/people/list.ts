@@ -1,4 +1,4 @@
-/** Lists the people, administrators and groups that have been given access to a hub, as Vault has them now. */
+/** Lists the people, administrators and groups that currently have access to a hub in Vault. */
 import { unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -18,20 +18,22 @@ import type { PeopleVault } from './context.ts'
 export interface Holder {
   readonly kind: 'person' | 'administrator' | 'group'
   readonly name: string
-  /** The auth method, below `auth/`. */
+  /** The auth method's path under `auth/`. */
   readonly mount: string
   readonly grants: readonly Grant[]
-  /** Policies that somebody else gave, and those of projects that the hub no longer has. */
+  /** Policies that were granted outside Plenum, and policies of projects that no longer exist in the hub. */
   readonly otherPolicies: readonly string[]
 }
 
 export interface People {
   readonly holders: readonly Holder[]
-  /** The auth methods whose groups or administrators this token may not see. `*` if it cannot list them. */
+  /**
+   * The auth methods whose groups or administrators this token may not see. `*` if it may not list auth methods at all.
+   */
   readonly hidden: readonly string[]
 }
 
-/** @throws {CommandError | VaultError} */
+/** Reads who has access to the hub. @throws {CommandError | VaultError} */
 export async function readPeople(at: PeopleVault, isConfined: boolean): Promise<People> {
   const read = () => readAuthMounts(at.client, at.signal)
   const methods = await (isConfined ? unlessDenied(read) : read())

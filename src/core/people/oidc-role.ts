@@ -1,9 +1,9 @@
 /**
  * The settings of the hub's OIDC role. Pure.
  *
- * The role gives no policy: rights come from groups. It admits only members of the groups that have access, and so is also
- * the list of these groups. In all else a new role knows and restricts people as the method's default role does, so a
- * person is the same entity through both.
+ * The role grants no policies, because permissions come from groups. It accepts only members of the groups that have
+ * access, so it also serves as the list of those groups. A new role copies its claims and restrictions from the
+ * method's default role, so a user maps to the same entity with either role.
  */
 import { SESSION } from '../../hub/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -46,7 +46,7 @@ export function callbacksOf(role: JsonRecord): string[] {
 }
 
 export function describeClaims(role: JsonRecord): string {
-  return `people by the claim ${JSON.stringify(role['user_claim'])}, groups by ${JSON.stringify(groupsClaim(role))}`
+  return `users by the claim ${JSON.stringify(role['user_claim'])} and groups by the claim ${JSON.stringify(groupsClaim(role))}`
 }
 
 function groupsClaim({ groups_claim: claim }: JsonRecord): string {
@@ -57,7 +57,7 @@ function boundClaims(role: JsonRecord): JsonRecord {
   return (role['bound_claims'] ?? {}) as JsonRecord
 }
 
-/** Vault takes one text or a list of them. */
+/** Returns the value as a list of strings. Vault accepts either a single string or a list. */
 function textsOf(value: Json | undefined): string[] {
   const all: readonly unknown[] = Array.isArray(value) ? value : [value]
   return all.filter((one) => typeof one === 'string')

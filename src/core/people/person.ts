@@ -1,9 +1,10 @@
 /**
- * Gives, changes and takes the access of one person, who is a user of the hub's own userpass method. A removal also
- * covers the cluster's administrator of that name.
+ * Grants, changes and revokes access for one person, who is a user of the hub's own userpass method. Removing a person
+ * also removes the cluster administrator with the same name.
  *
- * Nobody else learns a password: the first one is random, and is sent only to Vault, which keeps it behind
- * the one-time link. A token keeps the policies of its login, so every change ends the person's sessions.
+ * No one else sees a person's password: the initial password is random and is sent only to Vault, which releases it
+ * through the single-use link. A token keeps the policies that it had at login, so every change revokes the person's
+ * sessions.
  */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -41,42 +42,48 @@ import {
   policiesAfter,
 } from './grants.ts'
 
-/** `link` replaces a forgotten password. */
+/** `link` creates a new single-use link, to reset a forgotten password. */
 export type PersonChange = AccessChange | { readonly kind: 'link' }
 
-/** Plans the removal of the administrator who has the person's name. `all` includes that one. */
+/** Plans the removal of the administrator called `name`. `all` lists every administrator, including that one. */
 export type AdministratorSteps = (all: readonly Administrator[], name: string) => Promise<AccessStep[]>
 
 export interface PersonSettings {
   readonly isConfined: boolean
-  /** The web UI of the environment, such as `https://plenum.example.com/ui/prod`. */
+  /** The URL of the environment's web UI, such as `https://plenum.example.com/ui/prod`. */
   readonly page: string
-  /** How long a link is valid. Default: a day. */
+  /** How long a link is valid. Default: one day. */
   readonly validMs?: number | undefined
   readonly log: LogRemoval
   readonly administratorSteps: AdministratorSteps
 }
 
 export interface PersonOutcome {
-  /** Whoever opens it first sets the person's password. `expiresAt` is in Unix ms. */
+  /** The single-use link. The first user to open it sets the person's password. `expiresAt` is in Unix ms. */
   readonly link:
     | { readonly url: Sensitive<string>; readonly expiresAt: number; readonly vaultAddress: string }
     | undefined
-  /** `left`: the token may not revoke them, and a warning has said how long they last. */
+  /**
+   * Whether the person's sessions were revoked. `left` means that the token may not revoke them, and a warning reported
+   * how long they last.
+   */
   readonly sessions: 'ended' | 'left' | undefined
 }
 
 export interface PersonPlan {
   readonly steps: readonly AccessStep[]
-  /** Whether the steps end in a link. */
+  /** Whether the steps create an invite link. */
   readonly invites: boolean
-  /** Valid once all steps are taken. */
+  /** Returns the result. Call it only after all steps have run. */
   outcome(): PersonOutcome
 }
 
 const DAY_MS = 86_400_000
 
-/** Changes nobody's access. `name` is from `loginName`. @throws {CommandError | VaultError} */
+/**
+ * Returns the steps that change a person's access, without executing them. `name` must come from `loginName`.
+ * @throws {CommandError | VaultError}
+ */
 export async function planPerson(
   at: PeopleVault,
   name: string,
@@ -87,7 +94,8 @@ export async function planPerson(
   const person = new PersonSteps(at, name, Math.ceil(validMs / 1000))
   const logRemoval = () => log({ kind: 'removed-person', name })
   const steps = await person.decide(change, administratorSteps).catch(async (error: unknown) => {
-    // After the restore of an old backup, a later one may still have this person.
+    // Log the removal even if the person is unknown: an old backup may have been restored, and a newer backup may still
+    // contain the person.
     const isUnknown = error instanceof CommandError && error.code === 'people-unknown'
     if (isUnknown && change.kind === 'remove') await logRemoval()
     throw error
@@ -104,7 +112,7 @@ export async function planPerson(
   }
 }
 
-/** The steps of a removal that is in the revocation log already. @throws {CommandError | VaultError} */
+/** Returns the steps of a removal that is already in the revocation log. @throws {CommandError | VaultError} */
 export function planLoggedRemoval(
   at: PeopleVault,
   name: string,
@@ -113,41 +121,44 @@ export function planLoggedRemoval(
   return new PersonSteps(at, loginName(name), 0).decide({ kind: 'remove' }, administratorSteps)
 }
 
-/** The result tells whether the token is a session of a person, or the child of one that `plenum ui` made. */
+/**
+ * Returns a function that checks whether the current token is a given person's session, or a child token that `plenum
+ * ui` created from one.
+ */
 export async function readOwnName({ hub, client, signal }: PeopleVault): Promise<(name: string) => boolean> {
   const own = await unlessDenied(() => lookupSelf(client, signal))
   const mount = peopleMount(hub)
-  // Vault puts `token-` before the display name of a child, and keeps only these characters.
+  // Vault prefixes a child token's display name with `token-`, and replaces characters outside `[a-z0-9-]` with `-`.
   const ofChild = (name: string): string => `token-${mount}-${name}`.replaceAll(/[^a-z0-9-]/g, '-')
   return (name) =>
     own !== 'hidden' &&
     (own.path.toLowerCase() === `auth/${mount}/login/${name}` || own.displayName.toLowerCase() === ofChild(name))
 }
 
-/** A password that nobody knows. */
+/** Generates a password from 32 random bytes, encoded as base64url. */
 function randomPassword(): string {
   const base64 = btoa(String.fromCodePoint(...crypto.getRandomValues(new Uint8Array(32))))
   return base64.replaceAll('+', '-').replaceAll('/', '_').replace('=', '')
 }
 
-/** The name as Vault keeps it. @throws {CommandError} */
+/** Validates a user name and returns it in lower case, as Vault stores it. @throws {CommandError} */
 export function loginName(name: string): string {
   if (/^[A-Za-z0-9](?:[\w.-]{0,62}[A-Za-z0-9])?$/.test(name)) return name.toLowerCase()
   throw wrongCall(
-    `${JSON.stringify(name)} cannot be the name of a person in Vault`,
-    'use up to 64 letters and digits, with . _ - between them; of an e-mail address take the part before the @',
+    `invalid user name ${JSON.stringify(name)}`,
+    'use up to 64 letters and digits, optionally separated by ".", "_" or "-". For an e-mail address, use the part before the @',
   )
 }
 
 export function passwordSignInStep({ hub, client, signal }: PeopleVault): AccessStep {
   const mount = peopleMount(hub)
   return {
-    says: [`enable sign-in by password at auth/${mount}`],
+    says: [`enable password login at auth/${mount}`],
     take: () => enableAuth(client, mount, { type: 'userpass', description: `people of hub ${hub.name}` }, signal),
   }
 }
 
-/** The steps for one person, and what came of them once they are taken. */
+/** Plans the steps for one person, and records their results when they run. */
 class PersonSteps {
   invites = false
   wrapped: Wrapped | undefined
@@ -176,7 +187,7 @@ class PersonSteps {
     const isKnown = present !== undefined || (hasOwn && change.kind === 'remove')
     if (administrators === 'hidden' && !isKnown && change.kind !== 'add')
       throw new CommandError('people-needs-administrator', notChecked(name), {
-        hint: `the hub has no person of this name; ${AS_ADMINISTRATOR}`,
+        hint: `the hub has no user with this name. To check the administrators too, ${AS_ADMINISTRATOR}`,
       })
     if (administrators === 'hidden' && (change.kind === 'remove' || change.kind === 'change'))
       warn(observer, notChecked(name), AS_ADMINISTRATOR, 'people-needs-administrator')
@@ -196,8 +207,8 @@ class PersonSteps {
     if (present === undefined && change.kind !== 'add')
       throw isAdministrator
         ? wrongCall(
-            `${name} is an administrator, and has no user among the hub's people`,
-            `\`plenum people remove ${name}\` removes an administrator, and \`plenum cluster harden --admin ${name}\` adds one`,
+            `${name} is a cluster administrator, not a user of this hub`,
+            `run \`plenum people remove ${name}\` to remove an administrator, or \`plenum cluster harden --admin ${name}\` to add one`,
           )
         : nobodyNamed(name)
     if (isAdministrator && administrators.some((one) => one.name === name && one.canSignIn))
@@ -219,7 +230,8 @@ class PersonSteps {
     const policies =
       change.kind === 'link' ? { given: [], taken: [] } : await decidePolicies(this.#at, present ?? [], change)
     const rights = describePolicies(hub, name, policies)
-    // Vault has no check-and-set for users, and the question may have been open for long.
+    // Read the policies again, because Vault has no check-and-set for users and the confirmation prompt may have been
+    // open for a long time.
     const settings = async (): Promise<JsonRecord> => {
       const now = await readUserPolicies(client, this.#user, signal)
       if (now?.join() !== present?.join()) throw changedMeanwhile(name)
@@ -227,13 +239,17 @@ class PersonSteps {
     }
     const invite = async (): Promise<void> => this.#invite(await settings())
     this.invites = present === undefined || change.kind === 'link'
-    if (present === undefined) return { says: [`add the user ${name}, with a one-time link`, ...rights], take: invite }
+    if (present === undefined)
+      return { says: [`add the user ${name} and create a single-use invite link`, ...rights], take: invite }
     if (change.kind === 'link')
-      return this.#endingSessions([`replace the password of ${name}, and any earlier link, by a one-time link`], invite)
+      return this.#endingSessions(
+        [`replace the password of ${name} and any earlier link with a new single-use link`],
+        invite,
+      )
     return this.#endingSessions(rights, async () => writeUser(client, this.#user, sensitive(await settings()), signal))
   }
 
-  /** The link is made first: if Vault refuses it, the old password still works. */
+  /** Creates the link before changing the password, so that the old password still works if Vault rejects the link. */
   async #invite(settings: JsonRecord): Promise<void> {
     const { client, signal } = this.#at
     const password = randomPassword()
@@ -246,17 +262,24 @@ class PersonSteps {
     await writeUser(client, this.#user, sensitive({ ...settings, password }), signal)
   }
 
-  /** Sessions end before the write, because one could set the password back, and after it, for a login in between. */
+  /**
+   * Returns a step that revokes the person's sessions both before and after `write`. Before, because a session could
+   * change the password back. After, to catch a login that happened in between.
+   */
   async #endingSessions(says: readonly string[], write: () => Promise<void>): Promise<AccessStep> {
     const { client, observer, signal } = this.#at
     const { mount, name } = this.#user
     if (says.length > 0 && (await readOwnName(this.#at))(name))
-      throw new CommandError('revocation-of-self', `you are signed in as ${name}, and would be locked out halfway`, {
-        hint: 'ask another administrator, or sign in with the `operator` role',
-      })
+      throw new CommandError(
+        'revocation-of-self',
+        `you are logged in as ${name}, so this change would lock you out before it completes`,
+        {
+          hint: 'ask another administrator, or log in with the `operator` role',
+        },
+      )
     const end = () => unlessDenied(() => revokeLogins(client, this.#user, signal))
     return {
-      says: says.length === 0 ? [] : [...says, `end the sessions of ${name}`],
+      says: says.length === 0 ? [] : [...says, `revoke the sessions of ${name}`],
       take: async () => {
         await end()
         await write()
@@ -264,8 +287,8 @@ class PersonSteps {
         if (this.sessions === 'ended') return
         warn(
           observer,
-          `this token may not end the sessions of ${name}: each keeps its roles until ${SESSION.token_max_ttl / 3600} hours after its sign-in at most`,
-          `an administrator ends them with \`vault lease revoke -prefix auth/${mount}/login\`, which signs out all of the hub's people`,
+          `this token may not revoke the sessions of ${name}: existing sessions keep their roles for up to ${SESSION.token_max_ttl / 3600} hours after login`,
+          `ask an administrator to run \`vault lease revoke -prefix auth/${mount}/login\`, which logs out all of the hub's users`,
           'people-sessions-left',
         )
       },

@@ -1,4 +1,7 @@
-/** The kind of a thing in a plan, and its address: its kind and its id in one text, such as `connection:my_db`. */
+/**
+ * Helpers for the resources in a plan. A resource's address is its kind and ID in one string, such as
+ * `connection:my_db`.
+ */
 import type { Actual, Address, Desired, EntryKind, ResourceKind, SettingsKind } from './plan.ts'
 
 export function addressOf(kind: ResourceKind, id: string): Address {

@@ -1,8 +1,8 @@
 /**
- * Lists what the hub declares, in the form in which it is compared with Vault: the mount, auth methods, the policies and
- * roles of `access`, and every entry. The fields of an entry are fingerprints of what would be stored.
+ * Builds the desired state that is compared with Vault: the mount, the auth methods, the policies and roles from
+ * `access`, and every entry. An entry's fields are represented by fingerprints of the values that would be stored.
  *
- * Pure. Values come in wrapped, and only their fingerprints go out.
+ * Pure. The input values are wrapped as sensitive, and the output contains only their fingerprints.
  */
 import {
   assembleData,
@@ -47,7 +47,7 @@ export function desiredState(
   ]
 }
 
-/** The custom_metadata that marks an entry as Plenum's, except the version. */
+/** Returns the custom_metadata that marks an entry as managed by Plenum, without the version key. */
 export function entryMarks(hub: Hub, { entry, metadata }: Pick<ResolvedEntry, 'entry' | 'metadata'>): CustomMetadata {
   const owner = hub.projects.find(({ name }) => name === entry.project)?.owner
   return { ...metadata, ...marksOf({ hub: hub.name, project: entry.project, owner, source: sourceOf(metadata) }) }
@@ -74,8 +74,8 @@ function desiredEntry(hub: Hub, one: ResolvedEntry, key: FingerprintKey): Desire
 }
 
 /**
- * The declared fields. Known values are put into the stored form and read back, so that what this form leaves out or
- * rewrites does not count as a difference.
+ * Returns the declared fields. Known values are converted to the stored format and back, so that anything the format
+ * omits or normalizes does not show up as a difference.
  */
 function desiredFields(
   kind: DesiredEntry['kind'],

@@ -1,5 +1,5 @@
 /**
- * The plan as one JSON document, for `plan --json` and `apply --json`.
+ * Formats the plan as a JSON document, for `plan --json` and `apply --json`.
  *
  * ```json
  * {
@@ -18,12 +18,15 @@
  * }
  * ```
  *
- * `version` is the newest version that Vault had; 0 when there was none, and for things without versions. `changes` are
- * in the order of the plan. New members may come; what is here keeps its meaning as long as `formatVersion` is 1. The
- * document holds no value and no fingerprint. Where teams have folders, a change may have a `place` (`ChangePlace`), and
- * a copy that has drifted has its `path`. A change may have `origins` (`Origin`). Drift with the reason `goes-back` has
- * `returns` (`Return`), and so may other drift, and a change that overwrites it. `leftOut` names the projects that a
- * broken reference keeps out of the plan, if there are any.
+ * `version` is the newest version in Vault, or 0 if there is none or the resource is unversioned. `changes` are in plan
+ * order. Fields may be added, but existing fields keep their meaning as long as `formatVersion` is 1. The document
+ * contains no values and no fingerprints.
+ *
+ * Optional fields:
+ * - `place` (`ChangePlace`) on a change, and `path` on a drifted copy, if teams have their own folders
+ * - `origins` (`Origin`) on a change
+ * - `returns` (`Return`) on drift or on a change that overwrites it; always present if the reason is `goes-back`
+ * - `leftOut`, the projects that were skipped because of a broken reference
  */
 import type { Json } from '../../base/sensitive/index.ts'
 import { idOf } from './address.ts'

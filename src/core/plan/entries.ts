@@ -1,7 +1,7 @@
 /**
- * Compares all declared entries with what Vault has. A field may be declared as a copy of another entry's field, and
- * the same plan may change that entry. So each entry is judged after those that it copies from, and one apply is
- * enough.
+ * Compares all declared entries with Vault. A field may be declared as a copy of another entry's field, and the same
+ * plan may change that other entry. Each entry is therefore compared after the entries that it copies from, so that a
+ * single apply is enough.
  */
 import type { Fingerprint } from '../../base/sensitive/index.ts'
 import { type Expected, judgeEntry } from './entry.ts'
@@ -9,19 +9,19 @@ import { heldBack } from './held-back.ts'
 import type { ActualEntry, ActualSource, Address, DesiredEntry, DesiredField, Hold, Judged, Verdict } from './plan.ts'
 
 export interface EntryChanges {
-  /** What Vault has, by path. */
+  /** The entries in Vault, by path. */
   readonly entries: ReadonlyMap<string, ActualEntry>
   readonly sources: ReadonlyMap<Address, ActualSource>
   readonly holds?: ReadonlyMap<Address, Hold> | undefined
 }
 
 /**
- * What a field has to be, or why that is unknown. `circle`: it is copied from itself in the end. `nothing`: the field
- * that it copies does not exist, and will not be made.
+ * A field's expected value, or the reason why it cannot be determined. `circle`: the references form a cycle.
+ * `nothing`: the field that it copies does not exist and will not be created.
  */
 type Resolved = Expected | { readonly kind: 'lost'; readonly because: 'circle' | 'nothing' }
 
-/** Judges every entry. The verdicts have the order of `desired`. */
+/** Compares every entry with Vault. The verdicts are in the order of `desired`. */
 export function judgeEntries(desired: readonly DesiredEntry[], found: EntryChanges, overwrite: boolean): Judged[] {
   const declared = new Map(desired.map((entry) => [entry.path, entry]))
   const verdicts = new Map<DesiredEntry, Verdict>()
@@ -60,7 +60,7 @@ export function judgeEntries(desired: readonly DesiredEntry[], found: EntryChang
     return afterChange(source, field)
   }
 
-  /** What a field of `source` will be after `source` was changed as this plan says. */
+  /** Returns the value that a field of `source` will have after this plan is applied. */
   function afterChange(source: DesiredEntry, name: string): Resolved {
     const field = source.fields.get(name)
     if (field?.kind === 'keep') {
@@ -68,7 +68,7 @@ export function judgeEntries(desired: readonly DesiredEntry[], found: EntryChang
       return kept === undefined ? { kind: 'new' } : present(kept)
     }
     if (field !== undefined) return resolve(source, name, field)
-    // `name` may stand for all fields below it, as `extra` of a connection does.
+    // `name` may refer to a group of nested fields, such as a connection's `extra`.
     return [...source.fields.keys()].some((one) => one.startsWith(`${name}.`)) ? { kind: 'new' } : present(undefined)
   }
 
@@ -84,11 +84,11 @@ function lost(entry: DesiredEntry, name: string, field: DesiredField, because: '
   const target = field.kind === 'same' ? `field ${field.field} of ${field.path}` : name
   const text =
     because === 'circle'
-      ? `${name} is copied from ${target}, which in turn depends on this value`
-      : `${name} is copied from ${target}, but Vault has no such field`
+      ? `circular reference: ${name} is copied from ${target}, which in turn depends on this value`
+      : `${name} is copied from ${target}, which does not exist in Vault`
   const hint =
     because === 'circle'
-      ? 'let one of them say where the value really comes from: env, file, generate or prompt'
-      : 'write it there first, or correct the `vault` reference in plenum.yaml'
+      ? 'break the cycle by giving one of the fields a direct source: env, file, generate or prompt'
+      : 'write the source field to Vault first, or correct the `vault` reference in plenum.yaml'
   return { kind: 'blocked', blocked: { kind, address, text, hint } }
 }

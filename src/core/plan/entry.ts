@@ -1,15 +1,15 @@
 /**
- * Compares one declared entry with what Vault has, and decides what to do:
+ * Compares one declared entry with Vault and decides what to do:
  *
- * | in Vault                         | fields equal           | fields differ                            |
- * |----------------------------------|------------------------|------------------------------------------|
- * | nothing, or deleted              | -                      | create                                   |
- * | ours, at the version we wrote    | unchanged              | update                                   |
- * | ours, at another version         | mark (finish an apply) | drift `changed`                          |
- * | nobody's mark                    | mark (adopt)           | drift `foreign`                          |
- * | another hub's mark               | drift `other-hub`      | drift `other-hub`                        |
+ * | in Vault                         | fields equal           | fields differ     |
+ * |----------------------------------|------------------------|-------------------|
+ * | missing or deleted               | -                      | create            |
+ * | ours, at the version we wrote    | unchanged              | update            |
+ * | ours, at another version         | mark (finish an apply) | drift `changed`   |
+ * | not marked by any hub            | mark (adopt)           | drift `foreign`   |
+ * | marked by another hub            | drift `other-hub`      | drift `other-hub` |
  *
- * Drift becomes an update only when the caller asks to overwrite. A change whose marks Vault would refuse is blocked.
+ * Drift becomes an update only if the caller asks to overwrite. A change is blocked if Vault would reject its marks.
  */
 import type { Fingerprint } from '../../base/sensitive/index.ts'
 import { interruptedHistory, isMarked, OWN_KEYS, SOURCE, WRITTEN_VERSION, writtenVersion } from '../../hub/index.ts'
@@ -18,11 +18,11 @@ import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
 import { compareText } from './order.ts'
 import type { ActualEntry, DesiredEntry, Drift, FieldChange, Verdict } from './plan.ts'
 
-/** What a field has to be, with references to other entries followed. */
+/** A field's expected value, after resolving references to other entries. */
 export type Expected =
   | { readonly kind: 'exact'; readonly fingerprint: Fingerprint }
   | { readonly kind: 'keep' }
-  /** A value that does not exist yet: carrying out this plan makes it. */
+  /** A value that does not exist yet and is created when this plan is applied. */
   | { readonly kind: 'new' }
 
 export function judgeEntry(
@@ -50,7 +50,7 @@ function compareEntry(
   const isImport = desired.metadata[SOURCE] === 'import'
   const interrupted = actual?.deleted === false ? interruptedHistory(actual.metadata, actual.version) : undefined
   if (interrupted !== undefined && !isImport)
-    return { kind: 'blocked', blocked: { kind, address, text: interrupted, hint: 'run that command again' } }
+    return { kind: 'blocked', blocked: { kind, address, text: interrupted, hint: 'run the interrupted command again' } }
   if (desired.external) return actual === undefined || actual.deleted ? { kind: 'missing' } : { kind: 'unchanged' }
   if (actual === undefined || actual.deleted) {
     return { kind: 'change', change: { action: 'create', kind, address, cas: actual?.version ?? 0, fields: [] } }

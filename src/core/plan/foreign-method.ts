@@ -1,26 +1,32 @@
 /**
- * Judges an auth method that Plenum uses and does not make. A person has to enable and configure it, so everything that
- * is missing gives the command for it.
+ * Checks an auth method that Plenum uses but does not create. An administrator must enable and configure it, so each
+ * problem's hint includes the command to run.
  */
 import { idOf } from './address.ts'
 import type { ActualSettings, DesiredSettings, Settings, Verdict } from './plan.ts'
 
-/** `actual.settings.configured` is false when Vault has no configuration for the method. */
+/**
+ * Checks that the method is enabled, has the right type and is configured. `actual.settings.configured` is false if it
+ * has no configuration.
+ */
 export function judgeForeignMethod(desired: DesiredSettings, actual: ActualSettings | undefined): Verdict {
   const { kind, address, settings } = desired
   const mount = idOf(address)
   const type = typeOf(settings)
   const blocked = (text: string, hint: string): Verdict => {
-    return { kind: 'blocked', blocked: { kind, address, text: `${text}; no role there can be planned`, hint } }
+    return { kind: 'blocked', blocked: { kind, address, text: `${text}, so its roles cannot be planned`, hint } }
   }
   if (actual === undefined)
     return blocked(
       `auth/${mount} is not enabled`,
-      `\`vault auth enable -path=${mount} ${type}\` enables it, then ${CONFIGURE[type]?.(mount) ?? 'configure it'}${SETUP}`,
+      `enable it with \`vault auth enable -path=${mount} ${type}\`, then ${CONFIGURE[type]?.(mount) ?? 'configure it'}${SETUP}`,
     )
   const found = typeOf(actual.settings)
   if (found !== type)
-    return blocked(`auth/${mount} is of type ${found} and should be ${type}`, 'name the mount of the right method')
+    return blocked(
+      `auth/${mount} has type ${found} instead of ${type}`,
+      'specify the mount of an auth method with the right type',
+    )
   if (actual.settings['configured'] === false)
     return blocked(`auth/${mount} is not configured`, `${CONFIGURE[type]?.(mount) ?? 'configure it'}${SETUP}`)
   return { kind: 'unchanged' }
@@ -35,7 +41,7 @@ function typeOf({ type }: Settings): string {
 
 const CONFIGURE: Readonly<Record<string, (mount: string) => string>> = {
   kubernetes: (mount) =>
-    `\`vault write auth/${mount}/config kubernetes_host=https://…\` tells it the address of the cluster's API`,
+    `set the Kubernetes API address with \`vault write auth/${mount}/config kubernetes_host=https://…\``,
   jwt: (mount) =>
-    `\`vault write auth/${mount}/config oidc_discovery_url=https://…\` tells it who signs the tokens (or jwks_url, or jwt_validation_pubkeys)`,
+    `set the token issuer with \`vault write auth/${mount}/config oidc_discovery_url=https://…\` (or jwks_url, or jwt_validation_pubkeys)`,
 }

@@ -1,4 +1,7 @@
-/** Turns a write that would take a value back into drift, and blocks one that takes a secret from a sample file. Pure. */
+/**
+ * Reports a write that would revert a field to an earlier value as drift, and blocks a write that takes a secret from a
+ * sample file. Pure.
+ */
 import { idOf } from './address.ts'
 import type { ActualEntry, Blocked, Change, Drift, Hold, Return, Verdict } from './plan.ts'
 
@@ -23,7 +26,7 @@ export function heldBack(
   return { kind: 'drift', drift: { kind, address, reason: 'goes-back', version: cas, changedAt, fields, returns } }
 }
 
-/** An entry stays while the one that takes its place is held back. */
+/** Blocks the deletion of an entry while the write of the entry that replaces it is held back. */
 export function heldDeletions(deletions: readonly Change[], drifted: readonly Drift[]): Blocked[] {
   const successors = new Map(
     drifted.flatMap(({ address, returns = [] }) => returns.map(({ of }) => [of, address] as const)),
@@ -31,31 +34,34 @@ export function heldDeletions(deletions: readonly Change[], drifted: readonly Dr
   return deletions.flatMap(({ kind, address }) => {
     const successor = successors.get(address)
     if (successor === undefined) return []
-    const text = `no longer declared, and not deleted while ${idOf(successor)} is held back`
-    return { kind, address, text, hint: '`plenum rename` gives an entry a new id, and keeps its value' }
+    const text = `no longer declared, but not deleted because the change to ${idOf(successor)}, which replaces it, is on hold`
+    return { kind, address, text, hint: "run `plenum rename` to change an entry's ID and keep its value" }
   })
 }
 
 export function samplesText(samples: Hold['samples']): string {
   const from = samples.map(({ field, source }) => `${field} comes from ${source}`).join('; ')
-  return `${from}: a sample file never replaces a secret`
+  return `${from}: Plenum never overwrites a secret with a value from a sample file`
 }
 
-/** `password goes back to the value of version 3, from BROKER_PASSWORD in .env` */
+/**
+ * Describes the reverted fields, for example `password would revert to the value of version 3, from BROKER_PASSWORD in
+ * .env`.
+ */
 export function returnsText(returns: readonly Return[]): string {
   return returns
     .map(({ field, reason, version, of, source }) => {
       const revoked = reason === 'revoked' ? 'revoked ' : ''
       const value = version === null ? `a ${reason} value` : `the ${revoked}value of version ${version}`
-      return `${field} goes back to ${value}${of === undefined ? '' : ` of ${idOf(of)}`}${source === undefined ? '' : `, from ${source}`}`
+      return `${field} would revert to ${value}${of === undefined ? '' : ` of ${idOf(of)}`}${source === undefined ? '' : `, from ${source}`}`
     })
     .join('; ')
 }
 
 export function returnsHint(returns: readonly Return[]): string {
   if (returns.some(({ isAfterDeletion }) => isAfterDeletion))
-    return 'the newest version is deleted, and may have another value: `plenum restore` brings it back, --overwrite writes this one'
+    return 'the newest version is deleted and may have a different value: run `plenum restore` to recover it, or pass --overwrite to write the declared value'
   return returns.every(({ reason }) => reason === 'set')
-    ? 'these files lack a change that `plenum set` made: commit or pull it, or undo it with --overwrite'
-    : 'update that source, or go back on purpose with `plenum restore` or --overwrite'
+    ? 'your files are missing a change made with `plenum set`: commit or pull that change, or pass --overwrite to undo it'
+    : "update the value's source, or revert deliberately with `plenum restore` or --overwrite"
 }

@@ -1,12 +1,12 @@
 /**
- * Compares what a hub declares with what Vault has, and says what to change. Pure: `apply/` reads the actual state and
- * carries the plan out.
+ * Compares what a hub declares with what is in Vault, and lists the changes to make. Pure: `apply/` reads the actual
+ * state and executes the plan.
  *
- *   desiredState  what the hub declares, as things to compare
- *   makePlan      compares them with what Vault has
- *   renderPlan    shows the plan to people; planDocument gives it to programs as JSON
- *   shadowsOf     declared entries that environment variables hold as well
- *   usedByOthers  entries that other projects copy from, for a plan of one project
+ * - `desiredState`: converts the hub's declarations into resources to compare
+ * - `makePlan`: compares those resources with Vault
+ * - `renderPlan`, `planDocument`: format the plan as text or as JSON
+ * - `shadowsOf`: finds declared entries that are also set as environment variables
+ * - `usedByOthers`: finds entries that other projects copy from, for a single-project plan
  */
 export { addressOf, idOf, isEntry, isSettings } from './address.ts'
 export { desiredState, entryMarks } from './desired.ts'

@@ -1,6 +1,6 @@
 /**
- * Finds out whether a plan takes secrets from tasks that still need them, where the author of the change may not expect
- * it: the tasks belong to other teams, or their settings have not been changed yet. Pure.
+ * Detects plans that would unexpectedly remove secrets from tasks that still need them, because the tasks belong to
+ * other teams or still use old settings. Pure.
  */
 import {
   folderOfPolicy,
@@ -26,8 +26,8 @@ export function interruptionOf(hub: Hub, { changes }: Plan): Interruption | unde
   const ended = layoutPolicies(hub).find((name) => deleted.includes(name))
   if (ended !== undefined && layoutPolicies(hub).some((name) => made.includes(name))) {
     return {
-      text: `this ends role ${ended} before Airflow has its new settings`,
-      hint: `write  teams: moving , run \`plenum up\`, give Airflow the new settings, and only then write  teams: ${hub.teams ?? 'together'}`,
+      text: `this change would delete role ${ended} before Airflow has its new settings`,
+      hint: `first set \`teams: moving\`, run \`plenum up\` and give Airflow the new settings. Then set \`teams: ${hub.teams ?? 'together'}\``,
     }
   }
   if (hub.teams === undefined) return undefined
@@ -50,8 +50,8 @@ function renamed(
   const heir = hub.entries.find(({ id, project }) => fresh.includes(project) && left.has(id))?.project
   if (heir === undefined) return undefined
   return {
-    text: `project ${gone} seems to be ${heir} now: its roles and credentials would end, and its secrets start anew`,
-    hint: `give project ${heir}  vault_name: ${gone}  in plenum.yaml, and it keeps them`,
+    text: `project ${gone} appears to have been renamed to ${heir}: its roles and credentials would be deleted, and its secrets created from scratch`,
+    hint: `to keep them, set \`vault_name: ${gone}\` for project ${heir} in plenum.yaml`,
   }
 }
 
@@ -62,19 +62,23 @@ function ownerRemoved(hub: Hub, changes: readonly Change[], gone: string): Inter
   )
   if (lost.length === 0) return undefined
   return {
-    text: `project ${gone} is removed, and other teams would lose what is shared with them: ${idsOf(lost)}`,
-    hint: 'declare each in another project, which takes its value and history over; or first stop sharing it',
+    text: `removing project ${gone} would delete entries that it shares with other teams: ${idsOf(lost)}`,
+    hint: 'declare each entry in another project, which keeps its value and history, or stop sharing it first',
   }
 }
 
-/** After an upgrade of the provider, the copies in each team's folder give way to the one in `shared`. */
+/**
+ * Detects a plan that replaces the copies in each team's folder with one copy in `shared`, which happens after a
+ * provider upgrade.
+ */
 function listNeeded(
   hub: Hub,
   changes: readonly Change[],
   gone: readonly string[],
   updatedPolicies: readonly string[],
 ): Interruption | undefined {
-  // The owner's policy names its copies. If that stays as it is, a team has only marked something of its own as a copy.
+  // The owner's policy lists its copies. If that policy is unchanged, the entry is not a real copy, and a team only
+  // marked its own entry as one.
   const hadCopies = (project: string): boolean =>
     hub.teams !== 'apart' || updatedPolicies.includes(teamCiName(hub, vaultNameOf(hub, project)))
   const forAll = new Set(
@@ -92,8 +96,8 @@ function listNeeded(
   )
   if (lost.length === 0) return undefined
   return {
-    text: `workers with the settings for a provider before 4.8 would lose what is shared with all: ${idsOf(lost)}`,
-    hint: 'choose a time at which you can restart the workers with the settings that `plenum up` then writes',
+    text: `workers that still use the settings for a provider before 4.8 would lose access to entries shared with all teams: ${idsOf(lost)}`,
+    hint: 'apply this change when you can restart the workers with the new settings from `plenum up`',
   }
 }
 

@@ -1,10 +1,10 @@
 /**
- * Makes the plan: compares what the hub declares with what Vault has. Pure and synchronous: equal inputs give equal
- * plans, to the byte.
+ * Builds the plan by comparing what the hub declares with what is in Vault. Pure and synchronous: the same inputs
+ * always produce an identical plan.
  *
- * An entry, policy or role that the hub does not declare is deleted when this hub's mark is on it, and otherwise only
- * listed. It is kept when a declared entry still copies a value from it, or when an import or sync brought it. Mounts
- * and auth methods are never deleted, because others may use them.
+ * An undeclared entry, policy or role is deleted if it is marked as this hub's, and otherwise only listed. A marked
+ * entry is still kept if a declared entry copies a value from it, or if an import or sync created it. Mounts and auth
+ * methods are never deleted, because others may use them.
  */
 import { isBroughtIn, restoreHint, rolePlaceOf } from '../../hub/index.ts'
 import { SOURCE, UI_SOURCE } from '../../hub/marks.ts'
@@ -69,7 +69,7 @@ function restoreHintsOf(
   return hints.length === 0 ? {} : { restoreHints: Object.fromEntries(hints) }
 }
 
-/** Here each address stands for one entry, with its copies and the paths that it had before. */
+/** Builds a plan in which each address refers to a single entry, including its copies and its former paths. */
 function planEntries(declared: readonly Desired[], stored: readonly Actual[], options: PlanOptions): Plan {
   const { leftAlone, blocked } = renamesIn(declared, stored, options.overwrite)
   const desired = declared.filter(({ address }) => !leftAlone.has(address))
@@ -107,7 +107,7 @@ function planOriginals(all: readonly Desired[], actual: readonly Actual[], optio
   }
 }
 
-/** Whether Vault has what plenum.yaml says: there is nothing to change, and nothing that prevents a change. */
+/** Checks whether Vault matches plenum.yaml: nothing needs to change, and nothing is drifted, blocked or missing. */
 export function isEmptyPlan(plan: Plan): boolean {
   return [plan.changes, plan.drifted, plan.blocked, plan.missing].every((list) => list.length === 0)
 }
@@ -120,7 +120,7 @@ function judgeAll(desired: readonly Desired[], actual: readonly Actual[], { over
   const blocked = new Set(
     pick(settings, ({ verdict }) => (verdict.kind === 'blocked' ? verdict.blocked.address : undefined)),
   )
-  // Where a mount or an auth method is of another type, nothing below it was read, so nothing there can be compared.
+  // If a mount or auth method has the wrong type, nothing under it was read, so its contents cannot be compared.
   const reachable = settings.filter(({ one }) => one.kind !== 'role' || !blocked.has(authOf(one)))
   if ([...blocked].some((address) => address.startsWith('mount:'))) return reachable
   const found: EntryChanges = {
@@ -131,7 +131,7 @@ function judgeAll(desired: readonly Desired[], actual: readonly Actual[], { over
   return [...reachable, ...judgeEntries(inOrder(desired.filter(isEntry)), found, overwrite)]
 }
 
-/** The auth method in which a role lies. */
+/** Returns the address of the auth method that a role belongs to. */
 function authOf({ address }: { readonly address: Address }): Address {
   return addressOf('auth', rolePlaceOf(idOf(address)).mount)
 }
@@ -161,16 +161,16 @@ function undeclared(
 }
 
 /**
- * Whether Plenum may delete it when nobody declares it. An entry that an import or sync brought may have no other copy,
- * and is kept.
+ * Checks whether Plenum may delete the resource if it is not declared. An entry created by an import or sync is kept,
+ * because Vault may have the only copy.
  */
 function isRemovable(one: ActualEntry | ActualSettings): boolean {
   return one.managed && !(isEntry(one) && isBroughtIn(one.metadata))
 }
 
 /**
- * The roles whose reader is to log in with another auth method, in which its role is still missing. A reader that runs
- * keeps its access until it has the new settings; the next plan deletes the old role.
+ * Returns the roles that are moving to another auth method where the new role does not exist yet. They are kept so that
+ * running clients retain access until they get the new settings. The next plan deletes them.
  */
 function rolesInUse(
   desired: readonly Desired[],
@@ -188,7 +188,7 @@ function deletion(one: ActualEntry | ActualSettings): Change {
   return { action: 'delete', kind, address, cas: isEntry(one) ? one.version : 0, fields: [] }
 }
 
-/** For each path, the first declared entry that takes a value from there. */
+/** Maps each referenced path to the first declared entry that copies a value from it. */
 function usersOf(desired: readonly Desired[]): ReadonlyMap<string, Address> {
   const users = new Map<string, Address>()
   for (const { address, fields } of inOrder(desired.filter(isEntry))) {
@@ -205,11 +205,11 @@ function userOf(one: ActualEntry | ActualSettings, users: ReadonlyMap<string, Ad
 
 function stillUsed({ kind, address }: ActualEntry | ActualSettings, user: Address | undefined): Blocked | undefined {
   if (user === undefined) return undefined
-  const text = `no longer declared, and not deleted: ${user} copies a value from it`
-  return { kind, address, text, hint: 'declare it again, or first copy the value from elsewhere' }
+  const text = `no longer declared, but not deleted because ${user} copies a value from it`
+  return { kind, address, text, hint: 'declare the entry again, or first change the reference to another source' }
 }
 
-/** An entry whose newest version is deleted counts as gone. Its metadata stays, so that it can be undeleted. */
+/** An entry counts as absent if its newest version is deleted. Its metadata remains so that it can be undeleted. */
 function isThere(one: ActualEntry | ActualSettings): boolean {
   return !isEntry(one) || !one.deleted
 }

@@ -1,7 +1,7 @@
 /**
- * The order of things in every plan: first what others need (a mount before its entries), then by address in code-unit
- * order. Deletions go the other way round, so that a role is deleted before its policy: the policy is how Plenum
- * recognises the role as its own.
+ * Defines the order of resources in a plan: dependencies first (a mount before its entries), then by address in
+ * code-unit order. Deletions use the reverse order of kinds. A role must be deleted before its policy, because Plenum
+ * recognises its own roles by their policies.
  */
 import type { Change, ResourceKind } from './plan.ts'
 

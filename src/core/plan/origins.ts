@@ -1,4 +1,7 @@
-/** Adds to a plan where each changed value comes from. New entries get that too in an environment with overrides, and for the references of a project's own file. */
+/**
+ * Annotates a plan with the origin of each changed value. A new entry is annotated only if the environment has
+ * overrides, or if it has references declared in a project's own file.
+ */
 import {
   type DeclaredEntry,
   describeReference,

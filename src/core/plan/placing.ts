@@ -1,14 +1,18 @@
 /**
- * Decides where an entry has to be moved, copied or taken away, so that Vault has its original at one path and equal
- * copies at the others. Pure. The rest of the plan sees only the original, as if it were in its place already: a
- * generated password is therefore kept when its entry moves.
+ * Plans the moves, copies and deletions that put an entry's original at one path and identical copies at the others.
+ * Pure. The rest of the plan sees only the original, as if it were already at its path, so a generated password is
+ * preserved when its entry moves.
  *
- * Invariant: nothing is overwritten or deleted here unless it equals the original, or is a copy as Plenum wrote it.
+ * Invariant: this module overwrites or deletes only data that equals the original, or a copy that is unchanged since
+ * Plenum wrote it.
  */
 import { type EntryPaths, isCopy, isMarked, MOVED, writtenVersion, isUnchangedCopy } from '../../hub/index.ts'
 import type { ActualEntry, Change, ChangePlace, Drift } from './plan.ts'
 
-/** Finds the original among all that Vault has for one address. Unless one is handed over, the one at `path` counts first. */
+/**
+ * Finds the original among the entries that share one address. An entry transferred with `--hand-over` takes
+ * precedence, followed by the entry at `path`.
+ */
 export function originalOf(found: readonly ActualEntry[], path: string | undefined): ActualEntry | undefined {
   const originals = found.filter((one) => !one.deleted && !isCopy(one.metadata))
   return (
@@ -20,10 +24,10 @@ export function originalOf(found: readonly ActualEntry[], path: string | undefin
 }
 
 export interface Placing extends Pick<ActualEntry, 'kind' | 'address'> {
-  /** All that Vault has for this address. */
+  /** All entries in Vault with this address. */
   readonly found: readonly ActualEntry[]
   readonly wanted: EntryPaths
-  /** What the rest of the plan does to the original. */
+  /** The action that the rest of the plan takes on the original. */
   readonly action: Change['action'] | undefined
   readonly overwrite: boolean
 }
@@ -65,7 +69,7 @@ export function placeEntry({ kind, address, found, wanted, action, overwrite }: 
     !isRewritten &&
     there !== undefined &&
     !there.deleted &&
-    // After a move, the marks of a copy have to name the new original.
+    // After a move, every copy is rewritten, because its marks must point to the original's new path.
     (there === original || (moves.length === 0 && isEqual(there) && isFinished(there)))
   const kept = new Set(remains ? [wanted.path, ...copies] : [])
   const changes = [

@@ -1,9 +1,9 @@
 /**
- * The types of a plan and of what it is made from: the things that the hub declares (`Desired`) and the things that
- * Vault has (`Actual`). `make.ts` makes the plan; `apply/` brings the actual state and carries the changes out.
+ * The types of a plan and its inputs: the resources that the hub declares (`Desired`) and those in Vault (`Actual`).
+ * `make.ts` builds the plan. `apply/` reads the actual state and executes the changes.
  *
- * Invariant: a plan never holds a value. Fields are compared by fingerprint (`base/sensitive/fingerprint.ts`), and only the
- * names of fields that differ are shown. What Plenum does not manage is listed and never deleted.
+ * Invariant: a plan never contains a value. Fields are compared by fingerprint (`base/sensitive/fingerprint.ts`), and
+ * only the names of differing fields are shown. Resources that Plenum does not manage are listed but never deleted.
  */
 import type { EntryPaths } from '../../hub/index.ts'
 import type { Fingerprint, Json } from '../../base/sensitive/index.ts'
@@ -13,14 +13,14 @@ export type EntryKind = 'connection' | 'variable' | 'secret'
 export type ResourceKind = SettingsKind | EntryKind
 
 /**
- * The kind and the id of a thing: `connection:project_trading_ibkr`, `secret:trading/api_keys`,
- * `policy:plenum-airflow`, `mount:secret`, `auth:approle`, `role:plenum-airflow`, `role:kubernetes/plenum-airflow`.
+ * A resource's kind and ID, such as `connection:project_trading_ibkr`, `secret:trading/api_keys`,
+ * `policy:plenum-airflow`, `mount:secret`, `auth:approle`, `role:plenum-airflow` or `role:kubernetes/plenum-airflow`.
  */
 export type Address = `${ResourceKind}:${string}`
 
 /**
- * One field of a desired entry. `keep`: any value in Vault will do; one is made when there is none. `same`: whatever
- * that field of another entry holds, after this plan is carried out.
+ * One field of a desired entry. `keep`: any existing value is accepted, and a value is created if there is none.
+ * `same`: the value that a field of another entry has after this plan is applied.
  */
 export type DesiredField =
   | { readonly kind: 'exact'; readonly fingerprint: Fingerprint }
@@ -30,27 +30,29 @@ export type DesiredField =
 /** Settings that are not secret and may be shown: a policy's text, a role's parameters, a mount's options. */
 export type Settings = { readonly [name: string]: Json }
 
-/** Where entries live and who may read them. */
+/** A declared mount, auth method, policy or role. */
 export interface DesiredSettings {
   readonly kind: SettingsKind
   readonly address: Address
   readonly settings: Settings
-  /** An auth method that a person has to enable and configure, because that needs details of the platform. */
+  /**
+   * Set for an auth method that an administrator must enable and configure, because doing so requires platform details.
+   */
   readonly isForeign?: true
 }
 
 export interface DesiredEntry {
   readonly kind: EntryKind
   readonly address: Address
-  /** Below the KV mount. */
+  /** The path relative to the KV mount. */
   readonly path: string
-  /** Further paths that are to have the same data. Default: none. */
+  /** Additional paths that must have the same data. Default: none. */
   readonly copies?: readonly string[] | undefined
-  /** With teams apart: the name in Vault of its project. */
+  /** With `teams: apart`, the Vault name of the entry's project. */
   readonly team?: string | undefined
   readonly external: boolean
   readonly fields: ReadonlyMap<string, DesiredField>
-  /** custom_metadata that Plenum sets: managed-by, hub, project, owner, source. Without `plenum-version`. */
+  /** The custom_metadata that Plenum sets: managed-by, hub, project, owner and source. Excludes `plenum-version`. */
   readonly metadata: Readonly<Record<string, string>>
 }
 
@@ -60,7 +62,10 @@ export interface ActualSettings {
   readonly kind: SettingsKind
   readonly address: Address
   readonly settings: Settings
-  /** Plenum made it for this hub (the mark in a policy's text; a role whose policies all carry it). */
+  /**
+   * Whether Plenum created it for this hub. A policy has a marker in its text, and a role counts if all of its policies
+   * do.
+   */
   readonly managed: boolean
 }
 
@@ -68,38 +73,49 @@ export interface ActualEntry {
   readonly kind: EntryKind
   readonly address: Address
   readonly path: string
-  /** The check-and-set number: the newest version, also when it is deleted. */
+  /** The newest version, even if it is deleted. Used for check-and-set. */
   readonly version: number
-  /** The newest version is deleted or destroyed: absent for readers, but check-and-set still counts it. */
+  /**
+   * Whether the newest version is deleted or destroyed. Clients see no value, but check-and-set still counts the
+   * version.
+   */
   readonly deleted: boolean
   /** The newest version is deleted, but not destroyed. */
   readonly isRestorable?: boolean
-  /** Empty for what is not declared: Plenum does not read it. */
+  /** The fingerprint of each field. Empty for an undeclared entry, because Plenum does not read its value. */
   readonly fields: ReadonlyMap<string, Fingerprint>
   readonly metadata: Readonly<Record<string, string>>
-  /** custom_metadata says that Plenum made it for this hub. */
+  /** Whether custom_metadata marks the entry as created by Plenum for this hub. */
   readonly managed: boolean
-  /** Unix milliseconds of the newest version. */
+  /** When the newest version changed, in Unix milliseconds. */
   readonly changedAt: number
-  /** When the newest version was written, in Unix milliseconds. Only if it was seen to be readable. */
+  /** When the newest version was written, in Unix milliseconds. Set only if that version is known to be readable. */
   readonly liveSince?: number | undefined
-  /** Unix milliseconds at which `delete_version_after` deletes the newest version, or has deleted it. */
+  /** When `delete_version_after` will delete, or has deleted, the newest version, in Unix milliseconds. */
   readonly expiresAt?: number | undefined
-  /** A fingerprint of all its data. Only where teams have folders: one address can then be at several paths. */
+  /**
+   * A fingerprint of all of the entry's data. Set only if teams have their own folders, where one address can exist at
+   * several paths.
+   */
   readonly digest?: Fingerprint | undefined
   /**
-   * Where an undeclared entry belongs, by the project that an import or sync has marked it with. `nowhere`: Airflow
-   * reads it now, and no move takes it along.
+   * The correct paths of an undeclared entry, based on the project that an import or sync assigned to it. `nowhere`:
+   * Airflow currently reads the entry, but it will not be moved to any team's folder.
    */
   readonly belongs?: EntryPaths | 'nowhere' | undefined
-  /** With teams apart: the name in Vault of the team that it belongs to, by its path. */
+  /** With `teams: apart`, the Vault name of the team that owns the entry, based on its path. */
   readonly team?: string | undefined
-  /** The operator has ordered it to be taken from its team, so it counts before an entry that the new owner has. */
+  /**
+   * Set if the operator transfers the entry from its team with `--hand-over`. It then takes precedence over the new
+   * owner's entry.
+   */
   readonly isHandedOver?: boolean | undefined
   /**
-   * Set if it has the id of a declared entry, but belongs to another team. `mayBeCopy`: it is where that entry's copy
-   * goes, and has no marks. `mayBeGivenUp`: only what that team can write says that it has given up a declaration.
-   * `isOutsider`: it is in the common folder, where the hub has never marked or declared it. `team` is then empty.
+   * Set if the entry has the ID of a declared entry but belongs to another team.
+   * - `mayBeCopy`: it has no marks and is at the path of the declared entry's copy.
+   * - `mayBeGivenUp`: the team seems to have stopped declaring it, but only according to data that the team itself can
+   *   write.
+   * - `isOutsider`: it is in the common folder, and the hub never marked or declared it there. `team` is then empty.
    */
   readonly keptBy?:
     | { readonly team: string; readonly mayBeCopy: boolean; readonly mayBeGivenUp: boolean; readonly isOutsider?: true }
@@ -107,20 +123,20 @@ export interface ActualEntry {
 }
 
 /**
- * The values that the `same` fields of a declared entry would copy at the moment, in the form in which this entry would
- * store them. They are only used to compare: nothing is planned for them.
+ * The current values that a declared entry's `same` fields would copy, in the format in which that entry would store
+ * them. They are used only for comparison, and no changes are planned for them.
  */
 export interface ActualSource {
   readonly kind: 'source'
   /** The address of the declared entry. */
   readonly address: Address
-  /** The fingerprint for each `same` field, by its name. Fields that lead nowhere are left out. */
+  /** The fingerprint of each `same` field, by name. Fields with a broken reference are omitted. */
   readonly fields: ReadonlyMap<string, Fingerprint>
 }
 
 /**
- * What the token may not read: declared settings, or the list of a folder. The declared entries in such a folder are
- * seen all the same.
+ * A declared resource that the token may not read, or a folder that it may not list. Declared entries in such a folder
+ * are still read individually.
  */
 export interface ActualHidden {
   readonly kind: 'hidden'
@@ -132,12 +148,13 @@ export type Actual = ActualSettings | ActualEntry | ActualSource | ActualHidden
 export type FieldChange = { readonly field: string; readonly change: 'added' | 'removed' | 'changed' }
 
 /**
- * Says at which path a change is made, where teams have folders.
+ * The path that a change applies to, if teams have their own folders.
  *
- * - `move`: the original comes to `path`, and what stays at `from` is a copy from then on. `version` is the one there.
+ * - `move`: the original moves to `path`, and what remains at `from` becomes a copy. `version` is the version at
+ *   `from`.
  * - `copy`: `path` gets the data of the original at `from`.
- * - `surplus`: the copy at `path` is deleted. With `endsMove`, it is the original that an interrupted move left.
- * - `original`: an original that nobody declares is deleted.
+ * - `surplus`: the copy at `path` is deleted. With `endsMove`, it is the old original left by an interrupted move.
+ * - `original`: an undeclared original is deleted.
  */
 export type ChangePlace =
   | { readonly kind: 'move'; readonly path: string; readonly from: string; readonly version: number }
@@ -148,37 +165,43 @@ export type ChangePlace =
 /** Where the value of a field is declared. */
 export type Origin = {
   readonly field: string
-  /** The position of the entry or of its override: `plenum.yaml:12:7`. */
+  /** The position of the entry or its override, such as `plenum.yaml:12:7`. */
   readonly at: string
-  /** The environment whose overrides these are. */
+  /** The environment whose override sets the field, or null if it is not overridden. */
   readonly overrides: string | null
-  /** `$NAME`, `generated` and so on. Null for a value that is written out. */
+  /** The field's reference, such as `$NAME` or `generated`. Null for a literal value. */
   readonly reference: string | null
-  /** For `$NAME` in an update: `NAME in .env`, or `NAME in the environment`. */
+  /**
+   * Where a `$NAME` reference gets its value, such as `NAME in .env` or `NAME in the environment`. Set only for
+   * updates.
+   */
   readonly source?: string
 }
 
-/** A field that would go back to an earlier value. */
+/** A field that the plan would revert to an earlier value. */
 export type Return = {
   readonly field: string
-  /** `replaced` and `revoked` are said of a secret. `set`: the files lack a change that `plenum set` made to Vault. */
+  /**
+   * `replaced` or `revoked`: the secret's value was replaced or revoked earlier. `set`: the files are missing a change
+   * that `plenum set` made in Vault.
+   */
   readonly reason: 'replaced' | 'revoked' | 'set'
   /** The newest version that had the value. Null if no readable version has it. */
   readonly version: number | null
-  /** The entry that has this version, if it is one that the same plan would delete. */
+  /** The entry that `version` belongs to, if it is a different entry that the same plan would delete. */
   readonly of?: Address
-  /** The newest version is deleted, so it could not be compared. */
+  /** Set if the newest version is deleted and could therefore not be compared. */
   readonly isAfterDeletion?: true
-  /** Where the value comes from now: `BROKER_PASSWORD in .env`. */
+  /** The value's current source, such as `BROKER_PASSWORD in .env`. */
   readonly source?: string
 }
 
-/** Why an entry should not be written as it is declared. */
+/** The reasons for not writing an entry as declared. */
 export interface Hold {
   readonly returns: readonly Return[]
   /** The secrets that a sample file would replace. */
   readonly samples: readonly { readonly field: string; readonly source: string }[]
-  /** Counts before the others. */
+  /** A reason to block the write. Takes precedence over `returns` and `samples`. */
   readonly refusal?: Pick<Blocked, 'text' | 'hint'> | undefined
 }
 
@@ -186,15 +209,21 @@ interface ChangeOf<Action extends string, Kind extends ResourceKind> {
   readonly action: Action
   readonly kind: Kind
   readonly address: Address
-  /** The version of an entry that the change follows: 0 for none, and for everything that has no versions. */
+  /**
+   * The entry version that the change is based on, for check-and-set. 0 if there is none, and for unversioned
+   * resources.
+   */
   readonly cas: number
-  /** Default: the change is made to the original, at the path that its address stands for. */
+  /** The path that the change applies to. Default: the original, at the path derived from its address. */
   readonly place?: ChangePlace
-  /** For an update. For a new entry: in an environment with overrides, and for the references of a project's own file. */
+  /**
+   * Where the changed values are declared. Set for updates, and for new entries if the environment has overrides or a
+   * project's own file declares references.
+   */
   readonly origins?: readonly Origin[]
-  /** Only where the caller asked to overwrite. */
+  /** The fields that the change reverts. Set only if the caller asked to overwrite. */
   readonly returns?: readonly Return[]
-  /** What to know before approving it. Shown to people only. */
+  /** A warning to show before the change is approved. Not included in JSON output. */
   readonly caution?: string
   readonly fields: readonly FieldChange[]
 }
@@ -202,31 +231,33 @@ interface ChangeOf<Action extends string, Kind extends ResourceKind> {
 export type Change =
   | ChangeOf<'create', ResourceKind>
   | ChangeOf<'update', ResourceKind>
-  /** Only custom_metadata differs: adopted, or an interrupted apply is completed. */
+  /** Only custom_metadata changes, to adopt an existing entry or to complete an interrupted apply. */
   | ChangeOf<'mark', EntryKind>
   | ChangeOf<'delete', ResourceKind>
 
-/** Declared, but Vault has something that should not be lost by accident: not overwritten unless asked to. */
+/** A declared resource whose state in Vault should not be lost by accident. It is overwritten only on request. */
 export interface Drift {
   readonly kind: ResourceKind
   readonly address: Address
   /**
-   * `changed`: somebody wrote after Plenum did. `foreign`: it was there before Plenum and differs. `other-hub`: Plenum
-   * made it for another hub, so two hubs declare one thing. `goes-back`: the fields in `returns` would get earlier values.
+   * - `changed`: it was modified after Plenum wrote it.
+   * - `foreign`: it existed before Plenum and differs from the declaration.
+   * - `other-hub`: Plenum created it for another hub, so two hubs declare the same resource.
+   * - `goes-back`: the fields in `returns` would revert to earlier values.
    */
   readonly reason: 'changed' | 'foreign' | 'other-hub' | 'goes-back'
-  /** With any reason: the fields that an overwrite would take back. */
+  /** The fields that an overwrite would revert to earlier values. Can be set with any `reason`. */
   readonly returns?: readonly Return[]
   /** The path of a copy that differs from its original. Default: the original itself has drifted. */
   readonly path?: string
-  /** 0 for a policy and a role, which have no versions. */
+  /** The newest version. 0 for policies and roles, which have no versions. */
   readonly version: number
-  /** Unix milliseconds; 0 when Vault does not say. */
+  /** When the resource changed, in Unix milliseconds. 0 if Vault does not report it. */
   readonly changedAt: number
   readonly fields: readonly FieldChange[]
 }
 
-/** Something that `apply` cannot change until a person has done what the hint says. */
+/** A resource that `apply` cannot change until a user follows the hint. */
 export interface Blocked {
   readonly kind: ResourceKind
   readonly address: Address
@@ -235,8 +266,8 @@ export interface Blocked {
 }
 
 /**
- * A declared connection or variable that an environment variable holds as well. As long as Vault answers, that copy is
- * not used; when Vault fails, Airflow falls back to it.
+ * A declared connection or variable that is also set as an environment variable. Airflow ignores the environment
+ * variable while Vault responds, but falls back to it if Vault fails.
  */
 export interface Shadow {
   readonly address: Address
@@ -248,37 +279,46 @@ export interface Shadow {
 export interface Plan {
   readonly formatVersion: 1
   /**
-   * By kind, then by address; deletions come last. `apply/` follows this order, but writes an entry after those that it
-   * copies from.
+   * The changes, sorted by kind and then by address, with deletions last. `apply/` follows this order, except that it
+   * writes an entry after the entries that it copies from.
    */
   readonly changes: readonly Change[]
-  /** How many things are declared and were found as declared. */
+  /** The number of declared resources that already match Vault. */
   readonly unchanged: number
   readonly drifted: readonly Drift[]
   readonly blocked: readonly Blocked[]
   /**
-   * Things that are not declared and are left alone, because Plenum did not make them for this hub, because an import
-   * or sync brought them, or because a reader still logs in with them.
+   * Undeclared resources that are not deleted, because Plenum did not create them for this hub, an import or sync
+   * created them, or a client still logs in with them.
    */
   readonly unmanaged: readonly Address[]
-  /** Those of `unmanaged` that were created in the web UI. Default: none. */
+  /** The entries in `unmanaged` that were created in the web UI. Default: none. */
   readonly fromUi?: readonly Address[]
   /** `external` entries that do not exist. */
   readonly missing: readonly Address[]
-  /** The advice for those of `missing` that `plenum restore` brings back. */
+  /** Hints for the entries in `missing` that `plenum restore` can recover. */
   readonly restoreHints?: Readonly<Record<Address, string>>
   readonly shadowing: readonly Shadow[]
-  /** What the token may not read. It is neither compared nor changed. */
+  /** The resources that the token may not read. They are neither compared nor changed. */
   readonly hidden: readonly ActualHidden['address'][]
-  /** The projects that were not compared because of a broken reference, which `blocked` names. Default: none. */
+  /** The projects that were skipped because of a broken reference, which is reported in `blocked`. Default: none. */
   readonly leftOut?: readonly string[]
-  /** The teams that have given up an entry which cannot move yet. Not shown: their applied catalogs stay. */
+  /**
+   * The teams that have stopped declaring an entry that cannot be moved yet. Their applied catalogs are not updated.
+   * Not displayed.
+   */
   readonly handingOver?: readonly string[]
-  /** The entries whose pending `set` these files have. Not shown: it only changes a mark. */
+  /** The entries whose pending `set` change has now reached these files. Not displayed, because only a mark changes. */
   readonly arrivals?: readonly Pick<ActualEntry, 'address' | 'path' | 'version'>[]
-  /** The paths of declared copies at which another team has an entry of its own. No policy may open them. Not shown. */
+  /**
+   * The paths of declared copies where another team has its own entry. No policy may grant access to them as copies.
+   * Not displayed.
+   */
   readonly occupied?: readonly string[]
-  /** Only with `confined: true`: the changes that `blocked` leaves to Vault's administrator, and their two sides. Not shown. */
+  /**
+   * With `confined: true`, the blocked changes that Vault's administrator must make, with their desired and stored
+   * settings. Not displayed.
+   */
   readonly administrator?: {
     readonly changes: readonly Change[]
     readonly desired: readonly DesiredSettings[]
@@ -287,19 +327,19 @@ export interface Plan {
 }
 
 export interface PlanOptions {
-  /** Whether drift becomes updates. Default false. */
+  /** Whether to overwrite drift. Default: false. */
   readonly overwrite: boolean
   readonly shadowing: readonly Shadow[]
   /**
-   * For a plan of one project: the entries from which other projects take a value, by path, each with one that does so.
-   * They are not deleted. Default: none.
+   * For a single-project plan: maps each path that another project copies a value from to one entry that copies it.
+   * Entries at these paths are not deleted. Default: none.
    */
   readonly usedByOthers?: ReadonlyMap<string, Address> | undefined
-  /** Default: none. */
+  /** The reasons for not writing an entry, by address. Default: none. */
   readonly holds?: ReadonlyMap<Address, Hold> | undefined
 }
 
-/** The result of comparing one declared thing with what Vault has. */
+/** The result of comparing one declared resource with Vault. */
 export type Verdict =
   | { readonly kind: 'unchanged' }
   | { readonly kind: 'change'; readonly change: Change }

@@ -1,8 +1,9 @@
 /**
- * Keeps a plan from undoing `plenum rename`. Pure.
+ * Prevents a plan from undoing `plenum rename`. Pure.
  *
- * A plenum.yaml that still has the old id would delete the renamed entry, and create the old id with a new or outdated
- * value. One that has the new id would delete the old entry before an interrupted rename has copied its current value.
+ * Applying a plenum.yaml that still has the old ID would delete the renamed entry and recreate the old ID with a new or
+ * outdated value. Applying a plenum.yaml with the new ID after an interrupted rename would delete the old entry before
+ * its current value is copied.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { interruptedHistory, isCopy, RENAMED_FROM } from '../../hub/index.ts'
@@ -10,7 +11,7 @@ import { addressOf, idOf, isEntry } from './address.ts'
 import type { Actual, Address, Blocked, Desired } from './plan.ts'
 
 export interface Renames {
-  /** What the plan must neither create nor delete. */
+  /** The addresses that the plan must neither create nor delete. */
   readonly leftAlone: ReadonlySet<string>
   readonly blocked: readonly Blocked[]
 }
@@ -27,13 +28,15 @@ export function renamesIn(desired: readonly Desired[], actual: readonly Actual[]
     const address = addressOf(kind, oldId)
     if (!declared.has(address)) {
       if (!declared.has(renamed) || interruptedHistory(metadata, version) === undefined) continue
-      // A team writes its own marks, which must not keep the entry of another from being deleted.
+      // Require the same team: teams write their own marks, which must not prevent the deletion of another team's
+      // entry.
       if (live.some((one) => one.address === address && one.team === team && !isCopy(one.metadata)))
         leftAlone.add(address)
     } else if (managed && !overwrite && !declared.has(renamed) && !stored.has(address)) {
       leftAlone.add(address).add(renamed)
-      const text = `it was renamed to ${visible(idOf(renamed))}, and this plenum.yaml still has the old id`
-      const hint = 'update your checkout, or undo it with `plenum rename`; --overwrite deletes the renamed entry'
+      const text = `the entry was renamed to ${visible(idOf(renamed))}, but this plenum.yaml still has the old ID`
+      const hint =
+        'update your checkout, or undo the rename with `plenum rename`. Passing --overwrite would delete the renamed entry'
       blocked.push({ kind, address, text, hint })
     }
   }

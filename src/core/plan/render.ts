@@ -1,8 +1,8 @@
 /**
- * The plan as people read it: a line for each change, then one line that sums up.
+ * Renders a plan as text: one line for each change, followed by a summary line.
  *
- * Invariant: no value is shown, because a plan holds none; and text that came from Vault (names, fields) cannot steer
- * the terminal. What is long is cut group by group, so that a thousand new entries never push a deletion out of sight.
+ * Invariant: no value is shown, because a plan contains none, and names from Vault cannot inject terminal control
+ * sequences. Long output is truncated per group, so that a thousand new entries never hide a deletion.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { isEmptyPlan } from './make.ts'
@@ -22,7 +22,7 @@ import {
 import { table } from '../../base/text/table.ts'
 import { plural } from '../../base/text/plural.ts'
 
-/** Colours, or functions that return their text as it is. */
+/** Functions that colour text. If colour is disabled, they return the text unchanged. */
 export interface Paint {
   readonly good: (text: string) => string
   readonly bad: (text: string) => string
@@ -33,25 +33,25 @@ export interface Paint {
 
 export interface RenderPlanOptions {
   readonly paint: Paint
-  /** Whether to show every line, however many a group has. */
+  /** Whether to show every line instead of truncating long groups. */
   readonly all: boolean
-  /** Unix milliseconds, for `2 days ago`. */
+  /** The current time in Unix milliseconds, for relative times such as `2 days ago`. */
   readonly now: number
 }
 
-/** The most lines of one group. */
+/** The maximum number of rows shown per group. */
 const MAX_LINES = 40
 const WIDEST_ID = 48
 const KIND_WIDTH = '  + connection'.length
 
-/** Without a line break at the end. */
+/** Renders the plan, without a trailing newline. */
 export function renderPlan(plan: Plan, options: RenderPlanOptions): string {
   const { paint, all, now } = options
   const last = isEmptyPlan(plan) ? nothingToDo(plan, paint) : paint.bold(summaryText(plan))
   return renderRows(groupsOf(plan, now, all), last, options)
 }
 
-/** Aligned rows, and the `last` line below them. */
+/** Renders the rows as an aligned table, followed by the line `last`. */
 export function renderRows(
   rowGroups: readonly (readonly Row[])[],
   last: string,
@@ -87,7 +87,10 @@ function groupsOf(plan: Plan, now: number, all: boolean): Row[][] {
   ]
 }
 
-/** One row, and its hint below it. A hint that helps several rows in a row is given once, below the last. */
+/**
+ * Returns the table cells of a row and its hint. If consecutive rows share a hint, `hasHint` is true only for the last
+ * of them.
+ */
 function cellsOf(row: Row, paint: Paint, hasHint: boolean): string[][] {
   const { sign, tone, kind, id, text, note, hint } = row
   const rest = [text, note === '' ? '' : paint.dim(note)].filter((part) => part !== '').join('   ')
@@ -96,10 +99,10 @@ function cellsOf(row: Row, paint: Paint, hasHint: boolean): string[][] {
 }
 
 function nothingToDo(plan: Plan, paint: Paint): string {
-  return `${paint.good('no changes:')} Vault is what plenum.yaml says (${plural(plan.unchanged, 'object')})`
+  return `${paint.good('no changes:')} Vault matches plenum.yaml (${plural(plan.unchanged, 'resource')})`
 }
 
-/** `1 to add, 1 to change, 1 to delete, 1 drifted, 24 unchanged`; what there is none of is left out. */
+/** Returns a summary such as `1 to add, 1 to change, 1 to delete, 1 drifted, 24 unchanged`. Zero counts are omitted. */
 function summaryText(plan: Plan): string {
   const summary = summaryOf(plan)
   const parts: readonly (readonly [number, string])[] = [

@@ -1,8 +1,9 @@
 /**
- * Keeps apart the entries of different teams that have the same id. Pure.
+ * Separates entries of different teams that have the same ID. Pure.
  *
- * The rest of the plan takes everything under one address for one entry with its copies, and moves, overwrites or
- * deletes accordingly. So what another team keeps is taken out first, and planned like any undeclared entry of that team.
+ * The rest of the plan treats everything with one address as a single entry and its copies, and moves, overwrites or
+ * deletes accordingly. Another team's entries are therefore removed from the input first, and planned as undeclared
+ * entries of that team.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { append } from '../../base/collections/groups.ts'
@@ -14,12 +15,12 @@ import type { Actual, ActualEntry, Address, Blocked, Desired, DesiredEntry } fro
 export interface Separation {
   readonly desired: readonly Desired[]
   readonly actual: readonly Actual[]
-  /** What was taken out of `actual`, in one list for each team. */
+  /** The entries that were removed from `actual`, in one list per team. */
   readonly separate: readonly (readonly ActualEntry[])[]
   readonly blocked: readonly Blocked[]
-  /** The paths at which a declared copy cannot be made, because a team has an entry of its own there. */
+  /** The paths where a declared copy cannot be created, because a team has its own entry there. */
   readonly occupied: readonly string[]
-  /** The teams that have given up an entry which cannot move yet. */
+  /** The teams that have stopped declaring an entry that cannot be moved yet. */
   readonly handingOver: readonly string[]
 }
 
@@ -49,7 +50,7 @@ export function separateTeams(desired: readonly Desired[], actual: readonly Actu
     const hasOwn = all.some((one) => !one.deleted && !isCopy(one.metadata) && !theirs.includes(one))
     const wanted = hasOwn ? undefined : theirs.find((one) => !one.deleted && wantsValueOf(entry, one))
     const borrowers = inTheWay.flatMap((one) => borrowersOf(declared, entry, one))
-    // A team's own folder comes before the shared one in its settings.
+    // Airflow searches a team's own folder before the shared folder, so the team's entry would hide the shared one.
     const isForAll = entry.copies?.some((path) => path.endsWith(`/${SHARED}/${idOf(address)}`)) === true
     const without = isForAll
       ? theirs.filter((one) => !(one.deleted || isOutsider(one)) || inTheWay.includes(one))
@@ -76,14 +77,20 @@ function isOutsider({ keptBy }: ActualEntry): boolean {
   return keptBy?.isOutsider === true
 }
 
-/** A person's token writes a copy before it can mark it. Such a copy is recognised by its value. */
+/**
+ * Checks whether an entry belongs to another team. An unmarked entry with the original's value counts as a copy,
+ * because a user's token writes a copy before marking it.
+ */
 function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly ActualEntry[]): boolean {
   if (one.keptBy === undefined) return false
   const original = all.find((other) => other.path === path && !other.deleted)
   return !(one.keptBy.mayBeCopy && original !== undefined && original.digest === one.digest)
 }
 
-/** What a team has given up, if the new owner's own pipeline ran first and created another value. */
+/**
+ * Returns the entry that its former team stopped declaring, if the new owner's pipeline ran before the move and created
+ * a different value.
+ */
 function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly ActualEntry[]): ActualEntry | undefined {
   const originals = all.filter(({ deleted, metadata, keptBy }) => !deleted && !isCopy(metadata) && keptBy === undefined)
   const own = originals.find((one) => one.path === path)
@@ -97,18 +104,24 @@ function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly Actu
   )
 }
 
-/** Of the originals under an id that nobody declares, those of all teams but the first. */
+/** For an undeclared ID, returns the originals of all teams except the first. */
 function ofFurtherTeams(all: readonly ActualEntry[]): ActualEntry[] {
   const originals = all.filter(({ deleted, metadata }) => !deleted && !isCopy(metadata))
   return originals.filter(({ team }) => team !== originals[0]?.team)
 }
 
-/** Whether the declaration may be meant to take that entry over, so that a new entry would be a surprise. */
+/**
+ * Checks whether the declaration may be intended to take over the other team's entry, in which case creating a new
+ * value would be unexpected.
+ */
 function wantsValueOf({ external, fields }: DesiredEntry, { keptBy }: ActualEntry): boolean {
   return external || (keptBy?.mayBeGivenUp === true && [...fields.values()].some(({ kind }) => kind === 'keep'))
 }
 
-/** A `vault` reference to a copy is read from the original, and that team may have meant its own entry. */
+/**
+ * Blocks the team's entries that reference the shared entry. A `vault` reference to a copy is resolved to the original,
+ * but the team may have meant its own entry.
+ */
 function borrowersOf(declared: ReadonlyMap<Address, DesiredEntry>, shared: DesiredEntry, own: ActualEntry): Blocked[] {
   return [...declared.values()]
     .filter(({ team }) => team === own.keptBy?.team)
@@ -116,8 +129,10 @@ function borrowersOf(declared: ReadonlyMap<Address, DesiredEntry>, shared: Desir
     .map(({ kind, address }) => ({
       kind,
       address,
-      text: visible(`it copies a value from ${idOf(shared.address)}, which is both ${own.path} and ${shared.path}`),
-      hint: 'give one of the two another id',
+      text: visible(
+        `ambiguous reference: this entry copies a value from ${idOf(shared.address)}, which exists at both ${own.path} and ${shared.path}`,
+      ),
+      hint: 'give one of the two entries a different ID',
     }))
 }
 
@@ -125,29 +140,34 @@ function notGivenUp(one: ActualEntry): Blocked {
   const { kind, address, path } = one
   if (isOutsider(one)) {
     const text = visible(
-      `not moved from ${path}: this hub never wrote or declared it there, and somebody else may be using it`,
+      `not moved from ${path}: this hub never wrote or declared the entry at that path, and it may be in use elsewhere`,
     )
-    const hint = `choose another id; or, if nobody else needs it at that path, the operator moves it with ${handOver(address)}`
+    const hint = `choose a different ID. If nothing else needs the entry at that path, ask the hub's operator to move it with ${handOver(address)}`
     return { kind, address, text, hint }
   }
-  const text = visible(`another team has an entry with this id at ${path}, and has not given it up`)
-  return { kind, address, text, hint: `choose another id, or ask the operator to move it: ${handOver(address)}` }
-}
-
-function notMoved({ kind, address, path }: ActualEntry, entry: DesiredEntry): Blocked {
-  const text = visible(`not moved from ${path}, because ${entry.path} exists already with another value`)
-  const hint = `the operator keeps the old value with ${handOver(address, true)}, or the new one with --overwrite alone`
-  return { kind, address, text, hint }
-}
-
-function notShared({ kind, address, path, deleted }: ActualEntry): Blocked {
-  const what = deleted ? 'older versions of an entry' : 'an entry'
-  const text = visible(`not shared at ${path}, where another team has ${what} of its own`)
+  const text = visible(`another team still owns an entry with this ID at ${path}`)
   return {
     kind,
     address,
     text,
-    hint: `choose another id, or ask the operator to hand that entry over: ${handOver(address, true)}`,
+    hint: `choose a different ID, or ask the hub's operator to move the entry with ${handOver(address)}`,
+  }
+}
+
+function notMoved({ kind, address, path }: ActualEntry, entry: DesiredEntry): Blocked {
+  const text = visible(`not moved from ${path}, because ${entry.path} already exists with a different value`)
+  const hint = `ask the hub's operator to run ${handOver(address, true)} to keep the old value, or to pass only --overwrite to keep the new value`
+  return { kind, address, text, hint }
+}
+
+function notShared({ kind, address, path, deleted }: ActualEntry): Blocked {
+  const what = deleted ? 'older versions of its own entry' : 'its own entry'
+  const text = visible(`cannot share at ${path}: another team has ${what} at that path`)
+  return {
+    kind,
+    address,
+    text,
+    hint: `choose a different ID, or ask the hub's operator to transfer that entry with ${handOver(address, true)}`,
   }
 }
 

@@ -1,10 +1,10 @@
 /**
- * Compares a declared mount, auth method, policy or role with what Vault has. Their settings are not secret, and are
- * compared one by one.
+ * Compares a declared mount, auth method, policy or role with Vault. Their settings are not secret, and are compared
+ * individually.
  *
- * Only declared settings count: Vault returns more than were written, and the others are ignored. Something that
- * somebody else made under the same name is drift, and is overwritten only when that is asked for. A mount of another
- * type cannot be overwritten at all.
+ * Only declared settings are compared, because Vault returns more settings than were written. A resource with the same
+ * name that Plenum did not create is drift, and is overwritten only on request. A mount of a different type is never
+ * overwritten.
  */
 import { canonicalJson, type Json } from '../../base/sensitive/index.ts'
 import { idOf } from './address.ts'
@@ -28,7 +28,7 @@ export function judgeSettings(
   return { kind: 'drift', drift: { kind, address, reason: 'foreign', version: 0, changedAt: 0, fields } }
 }
 
-/** Whether Vault has the declared settings. `apply/` also asks this after a write whose answer was lost. */
+/** Checks whether Vault has the declared settings. `apply/` also uses this to check a write whose response was lost. */
 export function sameSettings(declared: Settings, found: Settings): boolean {
   return changedSettings(declared, found).length === 0
 }
@@ -41,13 +41,13 @@ function changedSettings(declared: Settings, found: Settings): FieldChange[] {
 }
 
 /**
- * Lists here are sets (policies, address ranges), and Vault writes an empty one as `null`, `[]` or not at all. It may
- * leave out an empty text as well.
+ * Returns a setting's canonical form for comparison. Lists (policies, address ranges) are treated as sets. Vault may
+ * return an empty list as `null` or `[]`, and may omit empty lists and empty strings.
  */
 function settingText(value: Json | undefined): string {
   if (value === undefined || value === null || value === '') return '[]'
   if (Array.isArray(value)) return `[${[...new Set((value as readonly Json[]).map(canonicalJson))].sort().join(',')}]`
-  // A policy comes back as it was sent, but for blank space at its end on some servers.
+  // Some servers change the trailing whitespace of a policy.
   return canonicalJson(typeof value === 'string' ? value.trimEnd() : value)
 }
 
@@ -56,12 +56,13 @@ function wrongMount(kind: 'mount' | 'auth', desired: DesiredSettings, actual: Ac
   const path = idOf(address)
   const found = mountText(actual.settings)
   if (kind === 'auth') {
-    const text = `auth/${path} is of type ${found} and should be ${mountText(desired.settings)}; no role can be planned`
-    return { kind, address, text, hint: `free the path auth/${path}, then plan again` }
+    const text = `auth/${path} has type ${found} instead of ${mountText(desired.settings)}, so roles cannot be planned`
+    return { kind, address, text, hint: `move or disable the auth method at auth/${path}, then plan again` }
   }
-  const text = `${path} is of type ${found} and should be ${mountText(desired.settings)}; nothing below it can be planned`
-  const upgrade = actual.settings['type'] === 'kv' ? `\`vault kv enable-versioning ${path}\` upgrades it; or ` : ''
-  return { kind, address, text, hint: `${upgrade}name another mount in plenum.yaml under vault.mount` }
+  const text = `mount ${path} has type ${found} instead of ${mountText(desired.settings)}, so its entries cannot be planned`
+  const upgrade =
+    actual.settings['type'] === 'kv' ? `upgrade the mount with \`vault kv enable-versioning ${path}\`, or ` : ''
+  return { kind, address, text, hint: `${upgrade}set vault.mount in plenum.yaml to a different mount` }
 }
 
 function mountText({ type, version }: Settings): string {

@@ -1,8 +1,8 @@
 /**
- * Finds declared connections and variables that an environment variable holds as well.
+ * Finds declared connections and variables that are also set as environment variables.
  *
- * Airflow asks Vault first, so such a copy is not used until Vault cannot be reached; then Airflow silently uses the
- * old value. Only the names of variables are looked at, never their values.
+ * Airflow queries Vault first, so the environment variable is unused until Vault is unreachable. Airflow then silently
+ * uses its old value. Only the names of variables are checked, never their values.
  */
 import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
 import {

@@ -1,4 +1,4 @@
-/** How many changes of each kind a plan has, and how many other things it reports. */
+/** Counts a plan's changes by action, and its other resources by status. */
 import type { Change, Plan } from './plan.ts'
 
 type Counted = Change['action'] | 'unchanged' | 'drifted' | 'blocked' | 'missing' | 'unmanaged'

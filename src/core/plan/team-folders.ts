@@ -1,10 +1,10 @@
-/** Joins the plan of the originals with the moves and copies that `placing.ts` decides. Pure. */
+/** Combines the plan for the originals with the moves and copies from `placing.ts`. Pure. */
 import { isCopy } from '../../hub/index.ts'
 import { inExecutionOrder, inOrder } from './order.ts'
 import { originalOf, placeEntry } from './placing.ts'
 import type { ActualEntry, Address, Blocked, Change, DesiredEntry, Plan } from './plan.ts'
 
-/** All that Vault has for one address, with its declaration if it has one. */
+/** All entries in Vault with one address, and the declaration for that address, if any. */
 interface Group extends Pick<ActualEntry, 'kind' | 'address'> {
   readonly declared: DesiredEntry | undefined
   readonly found: ActualEntry[]
@@ -23,7 +23,10 @@ export function groupsOf(desired: readonly DesiredEntry[], actual: readonly Actu
   return [...groups.values()]
 }
 
-/** The one entry that the rest of the plan compares. A copy without its original counts as deleted. */
+/**
+ * Returns the single entry that represents the group in the rest of the plan. A copy without its original counts as
+ * deleted.
+ */
 export function standInOf({ declared, found }: Group): ActualEntry[] {
   const original = originalOf(found, declared?.path)
   if (original !== undefined) return [{ ...original, path: declared?.path ?? original.path }]
@@ -40,7 +43,7 @@ export function withPlaces(plan: Plan, groups: readonly Group[], overwrite: bool
   const blocked = [...plan.blocked]
   for (const { kind, address, declared, found: all } of groups) {
     if (untouched.has(address)) continue
-    // Entries that somebody else wrote into the folders of two teams have nothing to do with each other.
+    // Undeclared entries written outside Plenum are unrelated, even if they have the same ID in two teams' folders.
     const found = declared === undefined ? all.filter(({ managed }) => managed) : all
     const original = originalOf(found, declared?.path)
     const belongs = declared ?? original?.belongs
@@ -64,6 +67,6 @@ export function withPlaces(plan: Plan, groups: readonly Group[], overwrite: bool
 }
 
 function leftBehind({ kind, address, path }: ActualEntry): Blocked {
-  const text = `${path} belongs to no project, so tasks lose it when their settings change`
-  return { kind, address, text, hint: 'declare it in its project with  external: true , or delete it in Vault' }
+  const text = `${path} does not belong to any project, so tasks will lose access to it when they get their new settings`
+  return { kind, address, text, hint: 'declare the entry in a project with `external: true`, or delete it in Vault' }
 }

@@ -1,4 +1,4 @@
-/** Finds out which entries of a hub other projects copy values from, so that a plan of one project deletes none of them. */
+/** Finds the entries that other projects copy values from, so that a single-project plan does not delete them. */
 import type { Hub } from '../../hub/index.ts'
 import { addressOf } from './address.ts'
 import type { PlanOptions } from './plan.ts'

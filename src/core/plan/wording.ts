@@ -1,4 +1,4 @@
-/** The words of each line of a plan. `render.ts` aligns and colours the rows. */
+/** Builds the text of each row of a plan. `render.ts` aligns and colours the rows. */
 import { EXTERNAL_HINT, MANAGED_BY, SOURCE, WRITTEN_VERSION } from '../../hub/index.ts'
 import { DECLARE_HINT, NOT_DECLARED } from '../../hub/external.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -12,13 +12,13 @@ export interface Row {
   readonly kind: string
   readonly id: string
   readonly text: string
-  /** A remark in brackets after the text. */
+  /** A note in parentheses after the text. */
   readonly note: string
-  /** What to do, on lines of its own. */
+  /** A hint that is printed below the row. */
   readonly hint: string
 }
 
-/** Fields named on one line. */
+/** The maximum number of fields listed on one line. */
 const MAX_FIELDS = 6
 
 export function changeRow(change: Change, all: boolean): Row {
@@ -36,7 +36,10 @@ function sourcesText(change: Change): string {
   return [originsText(change), back, change.caution ?? ''].filter((line) => line !== '').join('\n')
 }
 
-/** A line for each place: `from the overrides of prod, plenum.yaml:12:7: host, password ($DB_PASSWORD in .env)`. */
+/**
+ * Returns one line per origin, such as `from the overrides of prod, plenum.yaml:12:7: host, password ($DB_PASSWORD in
+ * .env)`.
+ */
 function originsText({ origins = [] }: Change): string {
   const lines = new Map<string, string[]>()
   for (const { field, at, overrides, reference, source } of origins) {
@@ -83,8 +86,8 @@ export function driftRow(drift: Drift, now: number, all: boolean): Row {
 
 const DRIFT_TEXT: Readonly<Record<Exclude<Drift['reason'], 'goes-back'>, string>> = {
   changed: 'changed in Vault since Plenum wrote it',
-  foreign: 'not made by Plenum, and differs',
-  'other-hub': 'made by Plenum for another hub',
+  foreign: 'not created by Plenum, and differs from plenum.yaml',
+  'other-hub': 'created by Plenum for another hub',
 }
 
 export function blockedRow({ address, text, hint }: Blocked): Row {
@@ -92,7 +95,7 @@ export function blockedRow({ address, text, hint }: Blocked): Row {
 }
 
 export function missingRow(address: Address, { restoreHints }: Pick<Plan, 'restoreHints'>): Row {
-  const text = 'declared as external, and not in Vault'
+  const text = 'declared as external, but not found in Vault'
   return { ...named(address), sign: 'x', tone: 'bad', text, note: '', hint: restoreHints?.[address] ?? EXTERNAL_HINT }
 }
 
@@ -102,7 +105,7 @@ export function shadowRow({ address, variable, where }: Shadow): Row {
 }
 
 export function unmanagedRow(address: Address): Row {
-  const text = 'plenum.yaml does not declare it: left alone'
+  const text = 'not declared in plenum.yaml, left unchanged'
   return { ...named(address), sign: '?', tone: 'dim', text, note: '', hint: '' }
 }
 
@@ -112,8 +115,8 @@ export function fromUiRow(address: Address): Row {
 
 export function hiddenRow(address: ActualHidden['address']): Row {
   const text = address.startsWith('folder:')
-    ? 'this token may not list it: only what is declared was looked at'
-    : 'this token may not read it: left out'
+    ? 'this token may not list the folder, so only declared entries were checked'
+    : 'skipped: this token may not read it'
   return { ...named(address), sign: '?', tone: 'warn', text, note: '', hint: '' }
 }
 
@@ -122,7 +125,7 @@ function named(address: ActualHidden['address']): { readonly kind: string; reado
   return { kind: address.slice(0, colon), id: address.slice(colon + 1) }
 }
 
-/** `password changed; extra.read_only added` */
+/** Lists the changed fields, for example `password changed; extra.read_only added`. */
 function fieldsText(fields: readonly FieldChange[], all: boolean): string {
   const named = all ? fields : fields.slice(0, MAX_FIELDS)
   const rest = fields.length - named.length
@@ -131,9 +134,10 @@ function fieldsText(fields: readonly FieldChange[], all: boolean): string {
 }
 
 function markText(fields: readonly FieldChange[]): string {
-  if (fields.some(({ field }) => field === MANAGED_BY)) return "already as declared: marked as Plenum's"
+  if (fields.some(({ field }) => field === MANAGED_BY))
+    return 'already matches plenum.yaml: marked as managed by Plenum'
   if (fields.some(({ field, change }) => field === SOURCE && change === 'removed'))
-    return 'already as declared: now managed by plenum.yaml'
+    return 'already matches plenum.yaml: now managed by that file'
   if (fields.every(({ field }) => field === WRITTEN_VERSION)) return 'completes an interrupted apply'
   return fieldsText(
     fields.filter(({ field }) => field !== WRITTEN_VERSION),

@@ -1,4 +1,6 @@
-/** Notices that the files of an apply have the change of a `plenum set`, and updates the entry's mark. */
+/**
+ * Detects when the files being applied contain a change made by `plenum set`, and updates the entry's pending-set mark.
+ */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Hub, ResolvedEntry } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
@@ -9,7 +11,10 @@ import { type Actual, addressOf, isEntry, type Plan } from '../plan/index.ts'
 import { checkoutId, PENDING_SET, settledSet } from '../replaced/index.ts'
 import { writeMarks } from '../store/index.ts'
 
-/** Adds the entries with a pending `set` that Vault and these files will agree on after this plan. Pure. */
+/**
+ * Adds `arrivals` to the plan: the entries with a pending `plenum set` whose value in Vault will match the local files
+ * once the plan is applied. Pure.
+ */
 export function withArrivals(plan: Plan, actual: readonly Actual[], resolved: readonly ResolvedEntry[]): Plan {
   const left = new Set([...plan.drifted, ...plan.blocked].map(({ address }) => address))
   const marked = new Set(actual.flatMap((one) => (isEntry(one) && PENDING_SET in one.metadata ? one.address : [])))
@@ -24,8 +29,9 @@ export function withArrivals(plan: Plan, actual: readonly Actual[], resolved: re
 }
 
 /**
- * Records after an apply that each pending `set` has arrived. If the token may not, or somebody has written since, the
- * mark stays, which only keeps the field guarded. @throws {VaultError}
+ * After an apply, records that the files now contain each pending `plenum set`. If the token lacks permission or the
+ * entry has changed since, the pending mark stays. That is harmless: the field just stays protected.
+ * @throws {VaultError}
  */
 export async function settleArrivals(
   hub: Hub,

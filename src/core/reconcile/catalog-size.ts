@@ -1,14 +1,24 @@
-/** A project's catalog is one string in Vault, and repeats the values that are written out in its file. */
+/**
+ * Checks that each project's catalog fits in Vault. A catalog is stored as one string and includes the literal values
+ * from the project's file.
+ */
 import { CommandError } from '../../base/findings/failure.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
 import { catalogOf, type Hub, type ResolvedEntry } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { exceededLimit } from '../../vault/size-limits.ts'
 
-/** In characters. A catalog is split between entries, so only a single large one can make a part too large. */
+/**
+ * The size, in characters, above which an entry counts as large. A catalog is split into parts at entry boundaries, so
+ * a part can only be too large if a single entry is large.
+ */
 const LARGE = 200_000
 
-/** Catalogs are written last, so this refuses before the first write. @throws {CommandError | VaultError} */
+/**
+ * Throws if a catalog would exceed Vault's size limit. Catalogs are written last, so this check runs up front, before
+ * anything is saved.
+ * @throws {CommandError | VaultError}
+ */
 export async function requireCatalogsFit(
   client: VaultClient,
   hub: Hub,
@@ -23,7 +33,7 @@ export async function requireCatalogsFit(
       if (limit === undefined) continue
       const text = `the catalog of project ${project.name} is too large, so nothing was saved: ${limit}`
       throw new CommandError('vault-too-large', text, {
-        hint: visible(`the catalog repeats values that are written out: use { file: … } for ${ids.join(', ')}`),
+        hint: visible(`the catalog includes literal values: use { file: … } instead for ${ids.join(', ')}`),
       })
     }
   }

@@ -1,6 +1,5 @@
 /**
- * Compares what plenum.yaml declares with what Vault has, and makes the plan from the differences. Reads Vault, changes
- * nothing.
+ * Compares plenum.yaml with the current state of Vault and builds a plan from the differences. Does not write to Vault.
  */
 import { readActual, readOccupied } from '../apply/index.ts'
 import { type ConfinedOptions, hiddenAsMissing, leaveToAdministrator } from '../admin/state.ts'
@@ -40,33 +39,40 @@ export interface ComparisonOptions extends ExecuteOptions, Pick<ConfinedOptions,
   readonly atOnce?: boolean | undefined
   readonly handOver?: readonly string[] | undefined
   /**
-   * For an import: looks only at the entries in `resolved`, so that nothing else in the hub is deleted. Default false.
+   * Compares only the entries in `resolved`, so that nothing else in the hub is deleted. Used by imports. Default
+   * false.
    */
   readonly partial?: boolean
-  /** Only this project is compared. `access` and `resolved` are of it alone. */
+  /** Compares only this project. `access` and `resolved` must be limited to the same project. */
   readonly project?: string | undefined
-  /** Gets what Vault had, which the plan is made from. */
+  /** Called with the state that was read from Vault, before the plan is built from it. */
   readonly onRead?: (actual: readonly Actual[]) => void
 }
 
 export async function compareWithVault(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const plan = await compareSafely(hub, options)
   await requireCatalogsFit(options.client, hub.hub, options.resolved, options.signal)
-  // A team's policy would let it read the source of its new `vault` reference.
+  // A policy change could give a team read access to the source of a new `vault` reference, so check those references
+  // first.
   if (options.partial === true && (plan.administrator ?? plan).changes.some(({ kind }) => kind === 'policy'))
     await refuseNewReferences(hub, ({ reference }) => reference.kind === 'vault', options)
   warnOfMalformedValues(plan, options.resolved, options.observer)
   return options.partial === true ? plan : withOrigins(plan, hub, hub.hub.overrides?.has(hub.environment) === true)
 }
 
-/** Deletes nothing because the files of other teams were left out. */
+/**
+ * Builds the plan. If only one project's file was loaded and the plan has deletions, loads the other files and compares
+ * again, so that no entry is deleted by mistake.
+ */
 async function compareSafely(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const { onlyFor } = hub.hub
   if (onlyFor !== undefined && onlyFor !== options.project)
-    throw new RangeError(`this hub was opened for project ${onlyFor} alone, and a plan would delete what others have`)
+    throw new RangeError(
+      `the hub was opened only for project ${onlyFor}, so a plan would delete the entries of other projects`,
+    )
   const plan = await compare(hub, options)
   if (onlyFor === undefined || plan.changes.every(({ action }) => action !== 'delete')) return plan
-  // Only the files of other teams say whether one has taken the entry over, or copies a value from it.
+  // Another team may have taken over the entry or may copy a value from it, and only that team's file shows this.
   return compare(reopenHub(hub, { project: onlyFor }), options)
 }
 
@@ -122,7 +128,10 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
   })
 }
 
-/** Before the hub has entries, only the mount's setting shows what will become of them. */
+/**
+ * Returns when each entry expires. If the hub has no entries in Vault yet, the dates are predicted from the mount's
+ * `delete_version_after` setting.
+ */
 async function expiriesOf(
   { hub }: OpenHub,
   { changes }: Plan,
@@ -141,7 +150,7 @@ async function expiriesOf(
 }
 
 const OPERATOR_CAUTION =
-  'whoever holds this policy can rewrite it, and so administers the WHOLE Vault\non a shared Vault, consider  confined: true  (docs/your-own-vault.md)'
+  'anyone with this policy can edit it, and can therefore administer the WHOLE Vault\non a shared Vault, consider  confined: true  (docs/your-own-vault.md)'
 
 function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
   if (target.kind === 'embedded') return plan
@@ -152,7 +161,10 @@ function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
   return { ...plan, changes }
 }
 
-/** An import writes the teams' policies too, and these name the copies of the entries that it does not compare. */
+/**
+ * Returns the occupied copy paths of the entries that an import does not compare. They matter because an import also
+ * writes the team policies, which list those paths.
+ */
 async function occupiedByTheRest(
   { hub }: OpenHub,
   actual: readonly Actual[],

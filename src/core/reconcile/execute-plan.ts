@@ -1,4 +1,4 @@
-/** Carries out a plan and sums up the result as plain data, which can be shown here or sent to another process. */
+/** Executes a plan and summarizes the result as plain data that can be displayed or sent to another process. */
 import { randomBytes } from 'node:crypto'
 import { applyPlan, type ChangeResult, unlessDenied } from '../apply/index.ts'
 import { type HubAccess, type ResolvedEntry, withoutCopiesAt } from '../../hub/index.ts'
@@ -41,8 +41,8 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
       if (why !== undefined)
         warn(
           observer,
-          `lockout is still on for auth/${access.authMount}, so a retired secret ID can lock its role: ${why}`,
-          `have an administrator run \`${disableLockoutCommand(access.authMount)}\``,
+          `user lockout is still enabled for auth/${access.authMount}, so logins with a retired secret ID can lock the role: ${why}`,
+          `ask a Vault administrator to run \`${disableLockoutCommand(access.authMount)}\``,
           'credentials-lockout-on',
         )
     return sumUp(results, performance.now() - started, signal.aborted)
@@ -50,8 +50,9 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
 }
 
 /**
- * A copy that becomes the original gets no older versions, so their secrets would no longer count as replaced. A token
- * that may not record them still gets the warning about the lost history.
+ * Records the secrets in the older versions of each entry that is about to move. The new path does not get those
+ * versions, so their secrets would otherwise no longer count as replaced. If the token cannot write the record, the
+ * user still gets the warning about the lost history.
  */
 async function rememberLeftBehind({ hub }: OpenHub, { changes }: Plan, options: ExecuteOptions): Promise<void> {
   const { resolved, client, signal } = options

@@ -1,4 +1,4 @@
-/** Warns of entries that Vault will delete, or has deleted, because of `delete_version_after`. */
+/** Warns about entries that Vault will delete, or has already deleted, because of `delete_version_after`. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
@@ -9,24 +9,30 @@ import { type Observer, type OperationOptions, warn } from '../runtime/observer.
 
 const CODE = 'vault-versions-expire'
 
-/** An apply writes a copy this soon after its original, so closer dates count as the same. */
+/** Expiry dates closer together than this count as equal, because an apply writes a copy shortly after its original. */
 const SAME_DATE_MS = 3_600_000
 
-/** For each path that was read, when its newest version expires or has expired, in Unix ms. Undefined for never. */
+/**
+ * Maps each path that was read to the expiry time of its newest version, in Unix ms. The value is undefined if the
+ * version never expires.
+ */
 export type Expiries = ReadonlyMap<string, number | undefined>
 
-/** `2027-01-25 17:33 UTC` */
+/** Formats a time like `2027-01-25 17:33 UTC`. */
 export function expiryDate(time: number): string {
   return `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 }
 
-/** An entry's own setting can shorten the mount's time, and cannot lift it. Neither changes existing versions. */
+/**
+ * Returns the hint on how to turn off expiry. An entry's setting can shorten the mount's limit but cannot remove it,
+ * and neither setting affects existing versions.
+ */
 export function expiryHint({ vault: { mount }, name }: Hub): string {
   return [
-    `turn it off on the mount: \`vault write ${mount}/config delete_version_after=0s\`; an entry cannot override that`,
-    `or on an entry that has its own: \`vault kv metadata put -mount=${mount} -delete-version-after=0s PATH\``,
-    `existing versions keep their date until \`vault kv undelete -mount=${mount} -versions=N PATH\`, which also restores a deleted one`,
-    `the mount's setting also deletes Plenum's records below ${ownFolder({ name })}/; docs/your-own-vault.md has a script for all paths`,
+    `turn off expiry on the mount (an entry cannot override it): \`vault write ${mount}/config delete_version_after=0s\``,
+    `if an entry has its own setting, turn it off with \`vault kv metadata put -mount=${mount} -delete-version-after=0s PATH\``,
+    `existing versions still expire unless you run \`vault kv undelete -mount=${mount} -versions=N PATH\`, which also restores a deleted version`,
+    `the mount's setting also deletes Plenum's records under ${ownFolder({ name })}/; docs/your-own-vault.md has a script for all paths`,
   ].join('\n')
 }
 
@@ -51,14 +57,17 @@ export function warnOfExpiry(observer: Observer, hub: Hub, expiries: Expiries, n
       'will delete',
       dated.filter(({ at }) => at > now),
     ),
-    ...(apart.length === 0 ? [] : [`copies that do not expire with their original: ${abridged(apart, 3)}`]),
+    ...(apart.length === 0
+      ? []
+      : [`copies that expire at a different time than their original: ${abridged(apart, 3)}`]),
   ]
   warn(observer, visible(`delete_version_after: ${parts.join('; ')}`), expiryHint(hub), CODE)
 }
 
 /**
- * For every command that writes entries. The hub's roles may not read the mount's settings, so the first of the written
- * paths is read back, and the others only if it expires. A failed read is a warning, because the write has succeeded.
+ * Warns if entries that were just written will expire. Every command that writes entries calls this. The hub's roles
+ * cannot read the mount's settings, so it reads back the first path, and the remaining paths only if the first one
+ * expires. A failed read only causes a warning, because the write succeeded.
  */
 export async function warnOfWrittenExpiry(
   hub: Hub,
@@ -76,7 +85,11 @@ export async function warnOfWrittenExpiry(
       warnOfExpiry(observer, hub, new Map([sample, ...(await mapBounded(rest, client.pace, read))]))
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
-    warn(observer, `saved, but not checked for a deletion date: ${error.message}`, '`plenum list --problems` checks it')
+    warn(
+      observer,
+      `the changes were saved, but Plenum could not check whether they expire: ${error.message}`,
+      'run `plenum list --problems` to check',
+    )
   }
 }
 
@@ -90,7 +103,7 @@ function copiesApart({ entries }: Hub, expiries: Expiries): string[] {
   )
 }
 
-/** For a command with several steps that would each warn. */
+/** Wraps an observer so that a command with several steps shows the expiry warning only once. */
 export function withOneExpiryWarning(observer: Observer): Observer {
   let hasWarned = false
   return {

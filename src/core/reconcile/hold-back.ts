@@ -1,7 +1,7 @@
 /**
- * Checks the entries that a plan would write, for values that go back, have expired or are too large, and for secrets
- * from sample files. The plan is then made again with the result, so that entries which copy from one that is held back
- * stay as they are too.
+ * Finds the entries that a plan must not write: those that revert to an old value, replace an expired value, are too
+ * large, or take a secret from a sample file. The plan is then rebuilt with these holds, so that entries that copy from
+ * a held entry also stay unchanged.
  */
 import { append } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -55,7 +55,7 @@ export async function readHolds(
       place === undefined && (action === 'create' || action === 'update') ? address : [],
     ),
   )
-  // The plan also says what overwriting drift would take back.
+  // Drifted entries are checked too, so that the plan can show which values `--overwrite` would revert.
   const drifted = new Set(plan.drifted.flatMap(({ address, path }) => (path === undefined ? address : [])))
   const found = new Map<Address, ActualEntry[]>()
   for (const one of actual.filter(isEntry)) append(found, one.address, one)
@@ -82,19 +82,22 @@ export async function readHolds(
     if (refusal !== undefined || hold.returns.length + hold.samples.length > 0) holds.set(address, { ...hold, refusal })
   })
   warnOfSamples(open.environment, fromSamples, observer)
-  // A new entry has no revoked value of its own, so only a change of one that exists is worth the warning.
+  // A new entry cannot have revoked values yet, so warn only about entries that already exist.
   const unchecked = [...revoked.unchecked].filter((address) => found.has(address as Address))
   if (unchecked.length > 0)
     warn(
       observer,
-      `this token may not read the record of revoked values, so only the history was checked for ${abridged(unchecked.sort(), 5)}`,
-      "the operator's next `plenum apply` grants that to the hub's roles",
+      `this token cannot read the record of revoked values, so only the version history was checked for ${abridged(unchecked.sort(), 5)}`,
+      "ask the hub's operator to run `plenum apply`, which grants this permission to the hub's roles",
       'revoked-values-unchecked',
     )
   return holds
 }
 
-/** Refuses to replace an expired value that only Vault has, and a value that this server finds too large. */
+/**
+ * Returns why the entry must not be written, if the write would replace an expired value that exists only in Vault or
+ * exceed the server's size limit.
+ */
 async function refusalOf(
   hub: Hub,
   resolved: ResolvedEntry,
@@ -110,14 +113,14 @@ async function refusalOf(
     (await hasExpired(client, mount, stored.path, signal))
   )
     return {
-      text: `expired on ${expiryDate(stored.changedAt)} (delete_version_after), and would get a new ${kept.join(', ')}`,
-      hint: `\`vault kv undelete -mount=${mount} -versions=${stored.version} ${stored.path}\` restores it; --overwrite makes a new value`,
+      text: `expired on ${expiryDate(stored.changedAt)} (delete_version_after); applying would set a new value for ${kept.join(', ')}`,
+      hint: `restore it with \`vault kv undelete -mount=${mount} -versions=${stored.version} ${stored.path}\`, or pass --overwrite to set a new value`,
     }
   const limit = await exceededLimit(client, knownData(resolved), signal)
   if (limit === undefined) return undefined
   return {
-    text: `too large, and not saved: ${limit}`,
-    hint: 'keep the value in a file or an object store, or raise that limit',
+    text: `too large to save: ${limit}`,
+    hint: 'store the value in a file or an object store, or raise the limit',
   }
 }
 
@@ -126,7 +129,7 @@ function knownData({ entry, fields }: ResolvedEntry): SecretData {
   return assembleData(entry.kind, new Map(given))
 }
 
-/** `fields` name each field and its source. */
+/** Warns that values come from a sample file. Each item of `fields` describes one field and its source. */
 export function warnOfSamples(environment: string, fields: readonly string[], observer: Observer): void {
   if (fields.length === 0) return
   const text = `${environment} gets values from a sample file: ${abridged(fields.toSorted(), 5)}`
@@ -170,7 +173,10 @@ async function check(
   }
 }
 
-/** A generated or entered value stays, and a copied one follows its own entry, where it is checked. */
+/**
+ * Returns the fields that the entry will have after the apply. Generated and prompted fields keep their stored value.
+ * So do copied fields, which are checked as part of their source entry.
+ */
 function fieldsAfter(resolved: ResolvedEntry, present: Fields | undefined): Fields {
   const { entry, fields } = resolved
   const others = [...fields].flatMap(([name, { kind }]) => (kind === 'value' ? [] : `${name}.`))

@@ -1,6 +1,6 @@
 /**
- * Where teams are apart, a broken reference fails its own project and no other. A plan of the whole hub leaves that
- * project out: its entries and its catalog stay as they are.
+ * With `teams: apart`, a broken reference fails only its own project. A plan for the whole hub skips that project, so
+ * its entries and catalog stay unchanged.
  */
 import { ProblemsError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -27,7 +27,7 @@ import { type Observer, type OperationOptions, warn } from '../runtime/observer.
 import { type OpenHub, problemOf } from '../runtime/open-hub.ts'
 import { findNewReferences } from './new-references.ts'
 
-/** The entries of the projects that are not left out. @throws {HubReferenceError} */
+/** Resolves the entries of all projects that are not skipped. @throws {HubReferenceError} */
 export function resolveIncluded(open: OpenHub): ResolvedEntry[] {
   const leftOut = projectsLeftOut(open.hub)
   return resolveEntries(
@@ -37,8 +37,8 @@ export function resolveIncluded(open: OpenHub): ResolvedEntry[] {
 }
 
 /**
- * Adds the broken references that only Vault shows. In the returned hub, a project that is left out lacks these
- * references and any new copies, so that no policy grants access to their paths.
+ * Adds the broken references that can only be detected by querying Vault. In the returned hub, these references and any
+ * new copies are removed from each skipped project, so that no policy grants access to their paths.
  * @throws {ProblemsError | VaultError}
  */
 export async function withoutBrokenReferences(
@@ -52,10 +52,10 @@ export async function withoutBrokenReferences(
   const refused = await findNewReferences(open, unlistedUses(hub), options)
   const found = [...(hub.broken ?? []), ...refused, ...(await deniedSources(hub, client, signal))]
   if (found.length === 0) return open
-  // A reference is reported for its first fault only.
+  // Report only the first problem of each reference.
   const byField = new Map(found.toReversed().map((one) => [`${one.entry.path} ${one.field}`, one]))
   const broken = found.filter((one) => byField.get(`${one.entry.path} ${one.field}`) === one)
-  // In the step to `teams: apart`, a project that stayed behind would lose its readers.
+  // During the migration to `teams: apart`, skipping a project would cut off its clients, so fail instead.
   if (((await readLayout(client, hub, signal)) ?? 'apart') !== 'apart')
     throw new ProblemsError(broken.map(({ message }) => problemOf(message)))
   const granted = await readGrantedCopies(client, hub, projectsLeftOut({ ...hub, broken }), signal)
@@ -73,8 +73,8 @@ export function warnOfUnlisted(hub: Hub, observer: Observer): void {
   if (projects.length === 0) return
   warn(
     observer,
-    `no allow list for ${abridged(projects, 5)}: a project's file can read any variable or file that no other project uses`,
-    `list what each may use in plenum.yaml:  ${projects[0]}: { file: …, allow: { env: [PREFIX_*] } }`,
+    `no allow list for ${abridged(projects, 5)}: these projects can read any environment variable or file that no other project uses`,
+    `list what each project may use in plenum.yaml:  ${projects[0]}: { file: …, allow: { env: [PREFIX_*] } }`,
     'plan-reference-unlisted',
   )
 }
@@ -97,8 +97,8 @@ async function deniedSources(hub: Hub, client: VaultClient, signal: AbortSignal)
     .map(({ use, path }) =>
       brokenReference(use, {
         code: 'plan-reference-denied',
-        text: `this token may not read ${path}`,
-        hint: "apply once with a token that may read it, which also adds the path to the policies of the hub's roles",
+        text: `this token is not allowed to read ${path}`,
+        hint: "run `plenum apply` once with a token that can read the path; this also adds the path to the policies of the hub's roles",
       }),
     )
 }
@@ -106,11 +106,11 @@ async function deniedSources(hub: Hub, client: VaultClient, signal: AbortSignal)
 interface Included {
   readonly desired: readonly Desired[]
   readonly actual: readonly Actual[]
-  /** Adds to the plan what was left out, and why. */
+  /** Adds the skipped projects to the plan, with the reason for each. */
   readonly report: (plan: Plan) => Plan
 }
 
-/** Takes the things of the projects that are left out off both sides of a comparison. Pure. */
+/** Removes everything that belongs to a skipped project from both the desired and the actual state. Pure. */
 export function withoutLeftOut(hub: Hub, desired: readonly Desired[], actual: readonly Actual[]): Included {
   const projects = projectsLeftOut(hub)
   if (projects.size === 0) return { desired, actual, report: (plan) => plan }
@@ -127,7 +127,7 @@ export function withoutLeftOut(hub: Hub, desired: readonly Desired[], actual: re
     hub.entries.flatMap(({ kind, id, project }) => (projects.has(project) ? addressOf(kind, id) : [])),
   )
   const wanted = new Set(desired.map(({ address }) => address))
-  // Another team's entry does not wait because a failing team has stored one of the same id.
+  // An entry of a skipped project must not block another team's entry that has the same ID.
   const ofOthers = new Set(others.map(({ address }) => address))
   const alone = theirs.filter(({ address }) => !ofOthers.has(address))
   const leaving = alone.filter(({ address, keptBy }) => wanted.has(address) && keptBy === undefined)
@@ -145,12 +145,12 @@ export function withoutLeftOut(hub: Hub, desired: readonly Desired[], actual: re
       changes: plan.changes.filter((change) => !isTheirDeletion(change)),
       blocked: [
         ...plan.blocked,
-        ...(hub.broken ?? []).map((one) => blockedBy(hub, one, `project ${one.entry.project} is left out`)),
+        ...(hub.broken ?? []).map((one) => blockedBy(hub, one, `project ${one.entry.project} is skipped`)),
         ...[...leaving, ...arriving].map(({ kind, address, path }) => ({
           kind,
           address,
-          text: `not moved from ${path}, because one of the two projects is left out`,
-          hint: "fix that project's references, and apply again",
+          text: `not moved from ${path}, because its old or new project is skipped`,
+          hint: "fix the skipped project's references, then apply again",
         })),
       ],
       leftOut: [...projects],

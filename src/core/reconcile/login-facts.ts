@@ -1,4 +1,4 @@
-/** Reads what explains a role's refused login, as far as the operator's login may. */
+/** Collects the details that explain why a role's login was rejected, as far as the operator's permissions allow. */
 import { CommandError } from '../../base/findings/failure.ts'
 import { AUTH_MOUNT, type HubRole } from '../../hub/index.ts'
 import { lookupSecretId, readRole, readRoleId, type VaultClient, VaultError } from '../../vault/index.ts'
@@ -13,12 +13,17 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 interface Asking {
   readonly hub: OpenHub
   readonly endpoint: Endpoint
-  /** Throws a CommandError if this machine has no such login. */
+  /**
+   * Returns a client that is logged in as the operator. Throws a CommandError if this machine has no operator login.
+   */
   readonly operator: () => VaultClient
   readonly signal: AbortSignal
 }
 
-/** `refused` are the credentials that were sent, if they are stored on this machine. */
+/**
+ * Reads the state of a role whose login failed. `refused` is the credentials that were sent, if they are stored on this
+ * machine.
+ */
 export async function readLoginFacts(
   { name }: HubRole,
   refused: Credentials | undefined,
@@ -46,7 +51,7 @@ async function readRoleFacts(
   }
 }
 
-/** The refused login is reported in any case, only with less detail. */
+/** Returns the fallback value if the read fails. The rejected login is still reported, just with less detail. */
 async function ifPossible<T>(read: () => Promise<T>, unknown: T): Promise<T> {
   try {
     return await read()

@@ -1,8 +1,8 @@
 /**
- * Refuses a project's new reference to something that another project uses. A reference is not new if an apply of the
- * whole hub has applied it, or if the project has the value already.
+ * Rejects a project's new reference to a source that another project uses. A reference is not new if it was part of an
+ * earlier apply of the whole hub, or if the project already has the value.
  *
- * Invariant: a team's marks and catalog never suffice, because its role writes them.
+ * Invariant: a team's marks and catalog are never sufficient evidence, because the team's own role can write them.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { ProblemsError } from '../../base/findings/failure.ts'
@@ -52,14 +52,19 @@ export async function refuseNewReferences(
   const { hub } = open
   const uses = unlistedUses(hub).filter(isChecked)
   if (uses.length === 0 || (hub.onlyFor === undefined && contestsOf(open, uses).length === 0)) return
-  // A team's own login may not read what was applied. It runs where the team has put the values itself.
+  // A team's login cannot read the record of applied references. Skipping the check is safe in that case, because the
+  // command runs where the team supplies the values itself.
   const record = catalogPath(hub.name, appliedCatalogName(vaultNameOf(hub, uses[0]?.entry.project ?? '')))
   if ((await unreadablePaths(reading.client, hub, [record], reading.signal)).size > 0) return
   const refused = await findNewReferences(open, uses, reading)
   if (refused.length > 0) throw new ProblemsError(refused.map(({ message }) => problemOf(message)))
 }
 
-/** For a command that reads or writes what the references of these entries name. @throws {ProblemsError | VaultError} */
+/**
+ * Throws unless all references of the given entries are allowed. Called by commands that read or write the referenced
+ * sources.
+ * @throws {ProblemsError | VaultError}
+ */
 export async function requireAllowedReferences(
   session: OpenHub & Reading,
   entries: readonly DeclaredEntry[],
@@ -73,7 +78,10 @@ export async function requireAllowedReferences(
   await refuseNewReferences(session, ({ entry }) => paths.has(entry.path), session)
 }
 
-/** `uses` come from `unlistedUses`. @throws {ProblemsError | VaultError} */
+/**
+ * Returns the references that are new and point to a source of another project. `uses` must come from `unlistedUses`.
+ * @throws {ProblemsError | VaultError}
+ */
 export async function findNewReferences(
   open: OpenHub,
   uses: readonly ReferenceUse[],
@@ -83,7 +91,7 @@ export async function findNewReferences(
   const { onlyFor } = open.hub
   let whole = open
   if (onlyFor !== undefined) {
-    // The files of other teams are parsed only for a new reference.
+    // Parse the other teams' files only if this project has a new reference.
     const applied = await history.applied(onlyFor)
     if (uses.every(({ reference }) => has(applied, reference) && !isLinkedFile(open, reference))) return []
     whole = reopenHub(open, { project: onlyFor })
@@ -107,20 +115,21 @@ async function isEstablished(contest: Contest, history: History): Promise<boolea
   if (has(own, reference) && !isIndirect) return true
   const others = await Promise.all(rivals.map((rival) => history.applied(rival.entry.project)))
   const isOfRival = rivals.some((rival, index) => has(others[index], rival.reference))
-  // This comes before any comparison of values, so that a team cannot test its guesses.
+  // Reject before comparing any values, so that a team cannot use this check to test guesses of a secret.
   if (own !== undefined && isOfRival && !has(own, reference)) return false
-  // Applied with --project, or before there was a record.
+  // The reference may have been applied with --project, or before applied references were recorded.
   const stored = await history.stored(contest)
   if (stored === undefined) return false
   if (isSame(await history.current(contest), stored)) return true
   if ([own, ...others].some((one) => one !== undefined)) return false
-  // The first run after an upgrade, and the value has changed. A team can add to its catalog, but cannot backdate it.
+  // This is the first run after an upgrade and the value has changed. Decide by which catalog listed the source first:
+  // a team can add to its catalog but cannot backdate it.
   const first = await history.firstClaim([contest, ...rivals])
   if (first === undefined) return false
   return first.entry.project === entry.project ? !isIndirect : isSame(await history.stored(first), stored)
 }
 
-/** The texts that a reference stands for: one, or for a `uri` one for each field of the connection. */
+/** The strings that a reference resolves to: a single string, or one per connection field for a `uri`. */
 type Values = ReadonlyMap<string, string>
 
 function isSame(expected: Values | undefined, stored: Values): boolean {
@@ -137,7 +146,7 @@ function valuesOf({ entry, field }: ReferenceUse, fields: ReadonlyMap<string, Se
   )
 }
 
-/** What Vault knows about earlier applies. */
+/** Reads what earlier applies have stored in Vault. */
 class History {
   readonly #open: OpenHub
   readonly #reading: Reading
@@ -156,7 +165,7 @@ class History {
     return read
   }
 
-  /** The use that its project's catalog has listed for the longest time. */
+  /** Returns the use that appeared earliest in its project's catalog. */
   async firstClaim(uses: readonly ReferenceUse[]): Promise<ReferenceUse | undefined> {
     const { client, signal } = this.#reading
     const dated = await Promise.all(
@@ -173,13 +182,13 @@ class History {
 
   async stored(use: ReferenceUse): Promise<Values | undefined> {
     const { kind, id, path } = use.entry
-    // Until the teams are apart in Vault too, the entry is in the common folder.
+    // Until `teams: apart` has been applied to Vault, the entry is still in the common folder.
     const common = kind === 'secret' ? undefined : objectPath(this.#open.hub.vault, kind, id)
     const data = (await this.#read(path)) ?? (common === undefined ? undefined : await this.#read(common))
     return data && valuesOf(use, fieldsOf(use.entry, data))
   }
 
-  /** What an apply would store now. */
+  /** Returns the values that an apply would store now. */
   async current(use: ReferenceUse): Promise<Values | undefined> {
     const { entry, field, reference } = use
     const values = new Map<string, Sensitive<Json>>()
@@ -201,7 +210,9 @@ class History {
   }
 }
 
-/** Undefined if the reference has no value here, which is reported elsewhere. */
+/**
+ * Resolves one field of an entry. Returns undefined if its reference cannot be resolved, which is reported elsewhere.
+ */
 function resolveField(open: OpenHub, entry: DeclaredEntry, field: string): ResolvedEntry['fields'] | undefined {
   try {
     return resolveEntry({ ...entry, fields: new Map([...entry.fields].filter(([name]) => name === field)) }, open)

@@ -1,6 +1,6 @@
 /**
- * Compares a hub with its Vault, or one project of it: `planHub` shows what would change. `applyHub` in
- * `features/lifecycle` changes it.
+ * Compares a hub, or one of its projects, with Vault. `planHub` returns what would change, and `applyHub` in
+ * `features/lifecycle` makes the changes.
  */
 import {
   accessOf,
@@ -26,24 +26,26 @@ import type { VaultClient } from '../../vault/index.ts'
 import { warnOfWrittenExpiry } from './expiry.ts'
 
 export interface PlanHubOptions extends OperationOptions {
-  /**
-   * Also overwrite what somebody else changed in Vault since Plenum wrote it, or what was there before. Default false.
-   */
+  /** Overwrites values that were changed outside Plenum or that existed before Plenum managed them. Default false. */
   readonly overwrite?: boolean | undefined
-  /** Also change the walls between teams in a way that takes secrets from running tasks. Default false. */
+  /** Allows a change of team isolation even if running tasks would lose access to their secrets. Default false. */
   readonly atOnce?: boolean | undefined
-  /** The ids of declared entries that are to be taken from another team, which has not given them up. Default: none. */
+  /** The IDs of declared entries to transfer from another team that has not released them. Default: none. */
   readonly handOver?: readonly string[] | undefined
   /**
-   * Only this project: its references are followed, its entries, policy and role are compared, and nothing of others is
-   * changed. Open the hub with `{ project }`, and values that others miss are no error. Default: the whole hub.
+   * Limits the run to one project: only its references are resolved, only its entries, policy and role are compared,
+   * and other projects are not changed. Open the hub with `{ project }` so that missing values in other projects are
+   * not errors. Default: the whole hub.
    */
   readonly project?: string | undefined
-  /** For a confined hub: optional policies and roles to plan although Vault does not have them yet. Default: none. */
+  /**
+   * For a confined hub, the optional policies and roles to include in the plan even though they do not exist in Vault
+   * yet. Default: none.
+   */
   readonly adding?: readonly OptionalPart[] | undefined
 }
 
-/** Changes nothing. @throws {HubReferenceError | CommandError | VaultError} */
+/** Returns the plan for a hub without changing anything. @throws {HubReferenceError | CommandError | VaultError} */
 export async function planHub(open: OpenHub, options: PlanHubOptions): Promise<Plan> {
   const { overwrite = false, atOnce, handOver, project, observer, signal } = options
   const resolved = resolvedOf(open, project)
@@ -69,7 +71,11 @@ export function resolvedOf(open: OpenHub, project: string | undefined): Resolved
 
 type Wanted = Omit<ComparisonOptions, 'overwrite'>
 
-/** What a run compares and applies, once Vault has shown which references are refused. @throws {ProblemsError | VaultError} */
+/**
+ * Returns the hub, entries and access rules to compare and apply, after checking in Vault which references must be
+ * rejected.
+ * @throws {ProblemsError | VaultError}
+ */
 export async function wantedOf(
   open: OpenHub,
   options: Omit<Wanted, 'access'>,
@@ -86,7 +92,7 @@ export async function wantedOf(
   return { ...options, hub, resolved, access: accessOf(hub.hub, hub.target) }
 }
 
-/** Asks whether a plan may be carried out on this Vault. Only called if the plan changes something. */
+/** Asks for approval to apply a plan to the given Vault. Only called if the plan has changes. */
 export type Approve = (plan: Plan, where: Pick<Endpoint, 'kind' | 'address'>) => Promise<boolean>
 
 export interface Applied {
@@ -95,7 +101,10 @@ export interface Applied {
   readonly applied: ApplyResult | undefined
 }
 
-/** After a failure Vault may be unavailable, and the report must not wait for it. */
+/**
+ * Warns if the entries that an apply wrote will expire. Skipped after a failure, because Vault may be unavailable and
+ * the check would delay the report.
+ */
 export async function warnOfNewExpiry(
   { hub }: OpenHub,
   { done, notDone }: ApplyResult,
@@ -107,12 +116,12 @@ export async function warnOfNewExpiry(
   await warnOfWrittenExpiry(hub, paths, options)
 }
 
-/** Whether the plan found something that applying it does not change: drift, or what is blocked or missing. */
+/** Returns whether the plan has findings that an apply does not fix: drift, or blocked or missing entries. */
 export function leavesAlone(plan: Plan): boolean {
   return !isEmptyPlan({ ...plan, changes: [] })
 }
 
-/** Whether Vault now has all that plenum.yaml says. */
+/** Returns whether Vault now fully matches plenum.yaml. */
 export function isApplied({ plan, applied }: Applied): boolean {
   return applied?.notDone.length === 0 && applied.left === 0 && !leavesAlone(plan)
 }

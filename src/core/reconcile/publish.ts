@@ -1,6 +1,6 @@
 /**
- * Brings the catalogs and the policies for people up to date after an apply. A token that may not do so fails nothing:
- * the CI of a hub from before the web page works as it did, and says what is left to the operator.
+ * Updates the catalogs and the user policies after an apply. Missing permissions are not an error, so the CI job of a
+ * hub that predates the web UI keeps working and only warns about what the operator must apply.
  */
 import { publishCatalogs, publishPolicies, rightsOn, unlessDenied } from '../apply/index.ts'
 import {
@@ -25,7 +25,7 @@ import { type Observer, type OperationOptions, warn } from '../runtime/observer.
 export interface PublishOptions extends OperationOptions {
   readonly client: VaultClient
   readonly target: VaultTarget
-  /** Default: the whole hub. */
+  /** The project to publish. Default: the whole hub. */
   readonly project?: string | undefined
   /** Set by `apply` and `up`, which have compared every entry. */
   readonly isApplied?: boolean | undefined
@@ -36,9 +36,9 @@ export interface PublishOptions extends OperationOptions {
 export async function publishHub(hub: Hub, options: PublishOptions): Promise<void> {
   const { client, project, observer, signal } = options
   const catalogs = await unlessDenied(() => publishCatalogs(client, hub, options))
-  // The plan of a confined hub compares these policies, and the administrator writes them.
+  // For a confined hub, the user policies are part of the plan and a Vault administrator writes them.
   const writesPolicies = !isConfined(options.target)
-  // With teams apart, no policy changes with the entries of one project.
+  // With `teams: apart`, the user policies do not depend on a project's entries.
   const taken =
     !writesPolicies || (project !== undefined && hub.teams === 'apart')
       ? []
@@ -46,40 +46,44 @@ export async function publishHub(hub: Hub, options: PublishOptions): Promise<voi
   const isTimerLeft =
     writesPolicies && project === undefined && !(await refreshTimerPolicy(rotateRole(hub), { client, signal }))
   const left = [
-    ...(catalogs === 'hidden' ? ['the catalog for the web page'] : []),
-    ...(taken === 'hidden' ? ['the policies for people'] : []),
+    ...(catalogs === 'hidden' ? ['the catalog for the web UI'] : []),
+    ...(taken === 'hidden' ? ['the user policies'] : []),
     ...(isTimerLeft ? ["the rotation timer's policy"] : []),
   ]
   if (left.length > 0) leaveToOperator(left.join(' and '), observer)
   for (const name of taken === 'hidden' ? [] : taken)
     warn(
       observer,
-      `policy ${name} was not made by Plenum, and is left alone`,
-      'rename it, so that people can get this role',
+      `policy ${name} was not created by Plenum, so it was not changed`,
+      'rename the existing policy so that users can be given this role',
     )
 }
 
-/** False after an apply that failed or was interrupted. */
+/** Returns false if the apply failed or was interrupted. */
 export function isComplete(plan: Plan, applied: ApplyResult, signal: AbortSignal): boolean {
   const hasFailed =
     applied.notDone.some(({ status }) => status === 'failed') || plan.blocked.some(({ kind }) => kind === 'mount')
   return !hasFailed && !signal.aborted
 }
 
-/** Does nothing after an apply that failed or was interrupted, whose own report counts. @throws {VaultError} */
+/**
+ * Publishes the hub after an apply. Does nothing if the apply failed or was interrupted, because the apply reports that
+ * itself.
+ * @throws {VaultError}
+ */
 export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, options: PublishOptions): Promise<void> {
   if (!isComplete(plan, applied, options.signal)) return
   await settleArrivals(hub, plan, applied, options)
-  // The applied catalog is what shows the next run that a team has given the entry up.
+  // The applied catalog tells the next run that a team has released an entry, so write it only if all moves succeeded.
   const done = new Set(applied.done.map(({ address }) => address))
   const isMoved = plan.changes.every(({ address, place }) => place?.kind !== 'move' || done.has(address))
   await publishHub(hub, { ...options, isApplied: isMoved && options.isApplied, handingOver: plan.handingOver })
 }
 
 /**
- * Takes a policy out of a plan where this token may not write it, and it only lacks rules of a newer release: any
- * further rules of CI and operator, those for revoked values, the index or the role `read`, or those for shared entries that
- * a team copies from.
+ * Removes a policy change from the plan if this token cannot write the policy and the change only adds rules from a
+ * newer release. These are: additional rules for the CI and operator roles, rules for revoked values, the index or the
+ * `read` role, and rules for shared entries that a team copies from.
  */
 export async function withoutOperatorsPart(
   hub: Hub,
@@ -117,8 +121,8 @@ export async function withoutOperatorsPart(
 function leaveToOperator(what: string, observer: Observer): void {
   warn(
     observer,
-    `this token may not write ${what}`,
-    "the operator's next `plenum apply` does it",
+    `this token is not allowed to write ${what}`,
+    "ask the hub's operator to run `plenum apply`",
     'apply-left-to-operator',
   )
 }

@@ -1,7 +1,7 @@
 /**
- * Makes look-ups with the real VaultBackend of Airflow, in a Python that has it installed. That Python gets the
- * environment variables of the operation, like an Airflow that is started here. Its stderr is dropped, because libraries
- * may log anything there.
+ * Runs lookups through Airflow's real VaultBackend, in a Python interpreter that has it installed. The interpreter
+ * inherits the operation's environment variables, as a locally started Airflow would. Its stderr is discarded, because
+ * libraries may log anything to it.
  */
 import {
   parseRealAnswer,
@@ -25,12 +25,12 @@ export async function queryRealBackend(options: RealBackendOptions): Promise<Ext
   const answer = parseRealAnswer(await runBackend(options))
   if (answer.kind === 'answers') return answer
   const { reason, kwargsFrom } = answer
-  const kwargs = kwargsFrom === undefined ? '' : `, with the keyword arguments of ${kwargsFrom}`
+  const kwargs = kwargsFrom === undefined ? '' : ` (keyword arguments from ${kwargsFrom})`
   throw new CommandError(
     'python-backend-broken',
-    `${options.python}: its secrets backend cannot be built: ${reason}${kwargs}`,
+    `${options.python}: cannot create the secrets backend: ${reason}${kwargs}`,
     {
-      hint: 'name the interpreter that has apache-airflow and apache-airflow-providers-hashicorp, for example --airflow ~/airflow/venv/bin/python; its keyword arguments have to be a JSON object',
+      hint: 'specify an interpreter that has apache-airflow and apache-airflow-providers-hashicorp installed, for example --airflow ~/airflow/venv/bin/python, and check that the keyword arguments of the backend are a JSON object',
     },
   )
 }
@@ -39,9 +39,9 @@ async function runBackend({ python, env, signal, ...order }: RealBackendOptions)
   const options = { env, input: realBackendInput(order), signal }
   const { stdout, startError: cause } = await run(python, ['-c', REAL_BACKEND_PROGRAM], options)
   if (cause === undefined) return stdout
-  const why = cause.code === 'ENOENT' ? 'there is no such program' : cause.message
+  const why = cause.code === 'ENOENT' ? 'program not found' : cause.message
   throw new CommandError('python-not-started', `${python}: ${why}`, {
-    hint: 'name a Python interpreter that has Airflow',
+    hint: 'specify a Python interpreter that has Airflow installed',
     cause,
   })
 }

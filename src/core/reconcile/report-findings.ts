@@ -1,6 +1,6 @@
 /**
- * Gives what is wrong in a plan, a verification or an error as `Finding`s, the form that imports and sync have too. A
- * program can then show all of them in one way. What is about an entry stands at its declaration.
+ * Converts the problems in a plan, a verification or an error to `Finding`s, the format that import and sync also use,
+ * so that a program can display them all the same way. A finding about an entry points to the entry's declaration.
  */
 import type { Finding, FindingCode } from '../../base/findings/index.ts'
 import type { Hub } from '../../hub/index.ts'
@@ -43,7 +43,7 @@ export function findingsOfVerification(hub: Hub, { report, real, release }: Veri
   ])
 }
 
-/** For anything that an operation has thrown. Each mistake in plenum.yaml is a finding of its own. */
+/** Converts any error thrown by an operation to findings. Each problem in plenum.yaml becomes a separate finding. */
 export function findingsOfError(error: unknown): Finding[] {
   return describeFailure(error).problems.map((problem) => findingOfProblem(problem, 'error'))
 }
@@ -63,7 +63,10 @@ interface ReportedFinding {
   readonly isWarning?: boolean
 }
 
-/** What has no declaration of its own, such as a role, stands at the top of plenum.yaml. */
+/**
+ * Adds a file position to each finding. A finding with no declaration of its own, such as one about a role, points to
+ * line 1 of plenum.yaml.
+ */
 function located({ entries, file }: Hub, found: readonly ReportedFinding[]): Finding[] {
   const places = new Map(entries.map(({ kind, id, at }) => [`${kind} ${id}`, at]))
   return found.map(({ code, kind, id, text, hint, isWarning = false }) => {

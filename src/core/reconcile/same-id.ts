@@ -1,16 +1,20 @@
-/** The operator's order to move an entry between teams, and the warning where two teams have the same id. */
+/** Parses `--hand-over`, which moves an entry between teams, and warns when two teams use the same ID. */
 import { wrongCall } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { Hub } from '../../hub/index.ts'
 import { type Actual, type Address, addressOf, handOver, isEntry, type Plan } from '../plan/index.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 
-/** Each name is an id, or `variable:id` where both kinds have it. @throws {CommandError} */
+/**
+ * Resolves the arguments of `--hand-over` to addresses. Each is an ID, or has the form `variable:id` if a connection
+ * and a variable share the ID.
+ * @throws {CommandError}
+ */
 export function handedOver(hub: Hub, names: readonly string[] = [], project?: string): ReadonlySet<Address> {
   if (names.length > 0 && hub.teams === undefined)
-    throw wrongCall('--hand-over moves an entry between teams, and the teams of this hub are not apart')
+    throw wrongCall('--hand-over moves an entry between teams, but this hub does not use team isolation')
   if (names.length > 0 && project !== undefined)
-    throw wrongCall('--hand-over concerns two teams', 'leave out --project')
+    throw wrongCall('--hand-over cannot be used with --project, because it affects two teams', 'remove --project')
   return new Set(
     names.map((name) => {
       const [address, other] = hub.entries
@@ -18,10 +22,11 @@ export function handedOver(hub: Hub, names: readonly string[] = [], project?: st
         .map(({ kind, id }) => addressOf(kind, id))
       if (address === undefined)
         throw wrongCall(
-          `no project declares a connection or variable ${visible(name)}`,
-          'declare it in the project that is to get it',
+          `no project declares a connection or variable named ${visible(name)}`,
+          'declare the entry in the project that should receive it',
         )
-      if (other !== undefined) throw wrongCall(`two entries have the id ${name}`, `write ${address} or ${other}`)
+      if (other !== undefined)
+        throw wrongCall(`both a connection and a variable have the ID ${name}`, `specify ${address} or ${other}`)
       return address
     }),
   )
@@ -33,11 +38,11 @@ export function warnOfSameIds({ changes }: Plan, actual: readonly Actual[], obse
   )
   for (const { address, path, keptBy, deleted } of actual.filter(isEntry)) {
     if (keptBy === undefined || deleted || !created.has(address)) continue
-    const text = `${address.replace(':', ' ')} is created as a new entry, although another team has that id at ${path}`
+    const text = `${address.replace(':', ' ')} will be created as a new entry, although another team has an entry with the same ID at ${path}`
     warn(
       observer,
       visible(text),
-      `if it was meant to move, the operator runs ${handOver(address)} first`,
+      `to move the existing entry instead, ask the hub's operator to run ${handOver(address)} first`,
       'teams-same-id',
     )
   }

@@ -1,4 +1,4 @@
-/** Refuses work that would harm a hub whose teams are apart, or on their way there or back. */
+/** Rejects operations that would damage a hub that uses team isolation or is migrating to or from it. */
 import { readLayout, unlessDenied } from '../apply/index.ts'
 import {
   copiesLeftOut,
@@ -14,21 +14,23 @@ import { readPolicy, type VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
 
-const WHOLE_HUB = 'whoever runs the hub has to run `plenum apply` once, without --project'
+const WHOLE_HUB = "ask the hub's operator to run `plenum apply` once, without --project"
 
 /**
- * Work on a part of the hub does not move entries. In the wrong layout it would not find them, and make them anew.
+ * Throws if the `teams` layout in plenum.yaml has not been applied to Vault. A partial run does not move entries, so it
+ * would miss the existing ones and create them again.
  * @throws {CommandError | VaultError}
  */
 export async function requireLayoutApplied(hub: Hub, client: VaultClient, signal: AbortSignal): Promise<void> {
   const { teams = 'together' } = hub
   const applied = await readLayout(client, hub, signal)
   if (applied !== undefined && applied !== teams)
-    throw wholeHubFirst(`plenum.yaml has  teams: ${teams} , and this Vault still has  teams: ${applied}`)
+    throw wholeHubFirst(`plenum.yaml has \`teams: ${teams}\`, but Vault still uses \`teams: ${applied}\``)
 }
 
 /**
- * The policies of a team say with whom it shares, so the plan of one project may not change them.
+ * Throws if a single-project plan would change a team's policies. The policies define what the team shares, so only an
+ * apply of the whole hub may change them.
  * @throws {CommandError | VaultError}
  */
 export async function requireSameIsolation(
@@ -46,10 +48,15 @@ export async function requireSameIsolation(
     const [wanted, there] = hasOriginals ? [withoutSharedSources(hub, rules).rest, rest] : [rules, stored]
     if (![wanted, withoutRevokedRules(wanted)].some((text) => sameSettings({ rules: text }, { rules: there })))
       throw wholeHubFirst(
-        `policy ${name} has to change: the project is new, or shares or reads something else than before`,
+        `policy ${name} must be updated: the project is new, or the entries that it shares or reads have changed`,
       )
     if (hasOriginals)
-      warn(observer, `policy ${name} opens versions from before an entry was shared`, WHOLE_HUB, 'teams-older-versions')
+      warn(
+        observer,
+        `policy ${name} allows reading versions that were written before an entry was shared`,
+        WHOLE_HUB,
+        'teams-older-versions',
+      )
   }
 }
 
@@ -57,7 +64,9 @@ export async function requireSameIsolation(
 export function requireNoInterruption(hub: Hub, plan: Plan): void {
   const found = interruptionOf(hub, plan)
   if (found === undefined) return
-  throw new CommandError('teams-interruption', found.text, { hint: `${found.hint}\n--at-once does it all the same` })
+  throw new CommandError('teams-interruption', found.text, {
+    hint: `${found.hint}\nto apply the change anyway, pass --at-once`,
+  })
 }
 
 function wholeHubFirst(text: string): CommandError {

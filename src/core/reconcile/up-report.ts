@@ -1,4 +1,4 @@
-/** What `plenum up` did, as plain data: the detached process sends it to the one that waits for it. */
+/** The result of `plenum up` as plain data, which the detached process sends to the waiting parent process. */
 import { EXTERNAL_HINT } from '../../hub/index.ts'
 import { type Drift, type Plan, returnsHint, returnsText } from '../plan/index.ts'
 import type { VerifyReport } from '../verify/index.ts'
@@ -13,25 +13,28 @@ export interface UpReport {
     readonly address: string
     /** The address for containers. Undefined if the server does not listen for them. */
     readonly containers?: string | undefined
-    /** The folder with the embedded store, as messages show it. */
+    /** The folder of the embedded store, formatted for display. */
     readonly data: string | undefined
   }
   readonly apply: ApplyResult
-  /** What was not touched because it drifted, is blocked or is missing, and what a person can do about it. */
+  /** The entries that were not changed because they are drifted, blocked or missing, each with a hint. */
   readonly leftAlone: readonly LeftAlone[]
   readonly credentials: IssuedCredentials
   readonly verify: VerifyReport
   readonly airflow: {
-    /** The file with Airflow's settings, as messages show it. */
+    /** The path of the Airflow settings file, formatted for display. */
     readonly file: string
-    /** `AIRFLOW__SECRETS__BACKEND=…`; no secret. */
+    /** The settings, such as `AIRFLOW__SECRETS__BACKEND=…`. They contain no secrets. */
     readonly lines: readonly string[]
-    /** A conn_id that Airflow can read, for people to try. */
+    /** A conn_id that Airflow can read, shown as an example to try. */
     readonly example: string | undefined
-    /** With `airflow_credentials_dir`: the parent of the roles' folders on this machine, and on Airflow's. */
+    /**
+     * Set if `airflow_credentials_dir` is configured: the parent of the roles' credential folders on this machine
+     * (`from`) and on the Airflow machine (`to`).
+     */
     readonly copy?: { readonly from: string; readonly to: string } | undefined
   }
-  /** Where teams have roles of their own: the file with the settings of each role that Airflow reads with. */
+  /** Set if teams have their own roles: the settings file for each role that Airflow logs in with. */
   readonly teams?:
     | {
         readonly state: 'moving' | 'apart'
@@ -41,7 +44,7 @@ export interface UpReport {
 }
 
 export interface LeftAlone {
-  /** `connection:project_trading_ibkr` */
+  /** For example `connection:project_trading_ibkr`. */
   readonly address: string
   readonly text: string
   readonly hint: string | undefined
@@ -51,7 +54,7 @@ export function isAllWell({ apply, leftAlone, verify }: UpReport): boolean {
   return apply.notDone.length === 0 && apply.left === 0 && leftAlone.length === 0 && verify.ok
 }
 
-/** What a plan found, but applying it does not change. `driftHint` says how to overwrite what drifted. */
+/** Returns the plan's findings that an apply does not fix. `driftHint` explains how to overwrite drifted entries. */
 export function leftAloneOf(
   { drifted, blocked, missing, restoreHints }: Plan,
   { driftHint = DRIFT_HINT, missingHint = EXTERNAL_HINT }: Partial<Record<'driftHint' | 'missingHint', string>> = {},
@@ -65,16 +68,17 @@ export function leftAloneOf(
     }),
     ...missing.map((address) => ({
       address,
-      text: 'is declared external and not in Vault',
+      text: 'is declared as external but does not exist in Vault',
       hint: restoreHints?.[address] ?? missingHint,
     })),
   ]
 }
 
-const DRIFT_HINT = '`plenum plan` shows what differs, `plenum apply --overwrite` writes it again'
+const DRIFT_HINT =
+  'run `plenum plan` to see the differences, or `plenum apply --overwrite` to overwrite the value in Vault'
 
 const DRIFT_LABELS: Readonly<Record<Exclude<Drift['reason'], 'goes-back'>, string>> = {
   changed: 'changed in Vault since Plenum wrote it',
-  foreign: 'was in Vault before Plenum and differs',
-  'other-hub': 'was made by Plenum for another hub',
+  foreign: 'already existed in Vault with a different value',
+  'other-hub': 'was created by Plenum for another hub',
 }

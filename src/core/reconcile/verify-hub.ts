@@ -1,6 +1,6 @@
 /**
- * Verifies a hub: makes every declared look-up as Airflow makes it, and checks that no role reads more than it may. On
- * request a real Airflow makes the same look-ups.
+ * Verifies a hub: performs every declared lookup the way Airflow does, and checks that no role can read more than it
+ * should. Optionally repeats the lookups with a real Airflow installation.
  */
 import {
   accessOf,
@@ -47,26 +47,29 @@ import { requireNonePending } from './verify-revocations.ts'
 export interface VerifyHubOptions extends OperationOptions, ReleaseOptions {
   /** If given, roles log in with tokens from the cluster, and the release's workloads are checked. */
   readonly kubectl?: Kubectl | undefined
-  /** Path of a Python interpreter that has Airflow. If given, its secrets backend makes the look-ups too. */
+  /**
+   * Path of a Python interpreter that has Airflow installed. If set, the lookups are repeated through its secrets
+   * backend.
+   */
   readonly python?: string | undefined
-  /** Only what this project declares, and who may read it. Default: the whole hub. */
+  /** Verifies only this project's entries and who can read them. Default: the whole hub. */
   readonly project?: string | undefined
 }
 
 export interface Verified {
   readonly report: VerifyReport
-  /** Undefined if no interpreter was named. */
+  /** The results from the real Airflow backend. Undefined unless the `python` option was set. */
   readonly real: RealReport | undefined
-  /** Only with kubectl. */
+  /** The results of the cluster checks. Present only if the `kubectl` option was set. */
   readonly release?: ReleaseReport
 }
 
-/** What the secrets backend of a real Airflow found in the same look-ups. */
+/** The results of repeating the lookups through the secrets backend of a real Airflow installation. */
 export interface RealReport {
   readonly airflow: string
   readonly provider: string
   readonly findings: readonly RealFinding[]
-  /** What is wrong in its settings, so that it does not find something. */
+  /** Problems in Airflow's settings that make its lookups fail. */
   readonly causes: readonly Cause[]
 }
 
@@ -75,7 +78,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
   const { python, project, kubectl, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
   if (kubectl !== undefined && hub.target.kind === 'embedded')
-    throw wrongCall('no pod reaches the embedded server', 'choose an environment with the address of a Vault: -e')
+    throw wrongCall('pods cannot reach the embedded server', 'use -e to select an environment that has a Vault address')
   if (hasUnfinishedRestore(hub)) throw new ProblemsError([UNFINISHED_RESTORE])
   const access = accessOf(hub.hub, hub.target)
   const key = fingerprintKey()
@@ -84,7 +87,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     hub,
     observer,
     signal,
-    // The real backend asks over HTTP, which a server in memory does not serve.
+    // The real backend connects over HTTP, so it cannot use the in-memory server of a read-only run.
     isLook: python === undefined,
     // No token here, because each role logs in with its own credentials.
     enter: (endpoint) => openClient(endpoint, noToken),
@@ -109,8 +112,8 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
 }
 
 /**
- * Adds the roles whose settings are outdated. With another Vault that only warns: the folder may be a copy, and the
- * settings right on Airflow's machines.
+ * Adds a failed check for each role whose Airflow settings file is outdated. With an external Vault this is only a
+ * warning, because the local folder may be a copy and the settings on Airflow's machines may be correct.
  */
 function withSettings(
   report: VerifyReport,
@@ -134,7 +137,7 @@ function withSettings(
   return { ...report, isolation: [...report.isolation, ...failed], ok: false }
 }
 
-/** Whether no problem was found, neither by Plenum nor by the real Airflow. */
+/** Returns true if neither Plenum nor the real Airflow backend found a problem. */
 export function isVerified({ report, real, release }: Verified): boolean {
   if (!report.ok || release?.ok === false) return false
   if (real === undefined) return true
@@ -147,7 +150,10 @@ interface RealOptions extends Pick<VerificationOptions, 'access' | 'endpoint' | 
   readonly key: FingerprintKey
 }
 
-/** Starts Python once for each role that has look-ups, because one process of Airflow has one backend. */
+/**
+ * Repeats the lookups through the real Airflow backend. Starts Python once per role, because an Airflow process has
+ * only one backend.
+ */
 async function compareWithReal(hub: OpenHub, options: RealOptions): Promise<RealReport> {
   const { access, report } = options
   const asking = new Set(report.lookups.map(({ role }) => role))
@@ -194,7 +200,7 @@ async function compareOneRole(
   }
 }
 
-/** A declared `4.8` stands for every 4.8.x. */
+/** Returns whether a version matches the declared version, where `4.8` matches every 4.8.x. */
 function isOfLine(version: string, declared: string): boolean {
   return version === declared || version.startsWith(`${declared}.`)
 }
@@ -204,7 +210,7 @@ function warnOfOtherVersions({ airflow, provider }: RealReport, { hub }: OpenHub
   if (isOfLine(airflow, declared.version) && isOfLine(provider, declared.provider)) return
   warn(
     observer,
-    `that interpreter has Airflow ${airflow} and provider ${provider}; ${shown(hub.file)} declares ${declared.version} and ${declared.provider}`,
-    'declare what runs, or name the interpreter that runs',
+    `the Python interpreter has Airflow ${airflow} and provider ${provider}, but ${shown(hub.file)} declares ${declared.version} and ${declared.provider}`,
+    'update the declared versions, or specify the interpreter that your Airflow runs on',
   )
 }

@@ -1,6 +1,6 @@
 /**
- * Verifies a release in a cluster: the settings of its workloads, a login with each one's account, and what would let one
- * team use another's role. It changes nothing, and the tokens stay in memory.
+ * Verifies a release in a cluster: checks the settings of its workloads, logs in with each workload's service account,
+ * and looks for ways in which one team could use another team's role. Changes nothing and keeps the tokens in memory.
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -39,10 +39,12 @@ interface VerifyReleaseOptions extends ReleaseOptions {
   readonly signal: AbortSignal
 }
 
-/** Each token takes one kubectl process. */
+/** Limits concurrent token requests, because each one starts a kubectl process. */
 const PARALLEL_TOKENS = 4
 
-/** @throws {CommandError | VaultError} if Vault does not answer, or the workloads or accounts cannot be listed. */
+/**
+ * @throws {CommandError | VaultError} if Vault does not respond, or the workloads or service accounts cannot be listed.
+ */
 export async function verifyRelease(hub: OpenHub, options: VerifyReleaseOptions): Promise<ReleaseReport> {
   const { kubectl, endpoint, roles, signal } = options
   await requireAnswer(endpoint, signal)
@@ -73,7 +75,10 @@ export async function verifyRelease(hub: OpenHub, options: VerifyReleaseOptions)
   }
 }
 
-/** Reads an option as Airflow would, and only when a setting hides it. */
+/**
+ * Returns a function that reads an Airflow option from Vault as Airflow would. Options are read on demand, which is
+ * only needed when a setting overrides the stored value.
+ */
 function storedOptions(hub: OpenHub, options: VerifyReleaseOptions): StoredOption {
   const { kubectl, endpoint, roles, signal } = options
   const { vault, airflow } = hub.hub
@@ -88,7 +93,7 @@ function storedOptions(hub: OpenHub, options: VerifyReleaseOptions): StoredOptio
       )
       return found.kind === 'found' ? found.data.map((data) => data['value']) : sensitive(undefined)
     } catch (error) {
-      // The lookups of the role report why.
+      // Ignore the error here: the role's own lookups report it.
       if (error instanceof VaultError || error instanceof CommandError) return undefined
       throw error
     }
@@ -101,7 +106,10 @@ function storedOptions(hub: OpenHub, options: VerifyReleaseOptions): StoredOptio
   }
 }
 
-/** The admissions share one account and audience. */
+/**
+ * Tries to log in to each role and reports unexpected results. All `admissions` must have the same service account and
+ * audience.
+ */
 async function loginFindings(
   hub: OpenHub,
   admissions: readonly [Admission, ...Admission[]],
@@ -111,7 +119,7 @@ async function loginFindings(
   const own = { kind: 'account', name: accountName(account) } as const
   const token = await requestToken(options.kubectl, account, first.login?.audience)
   if (token.jwt === undefined)
-    return [{ ...own, severity: 'unchecked', text: `its login was not tried: ${token.reason}`, hint: NO_ACCOUNT_TOKEN }]
+    return [{ ...own, severity: 'unchecked', text: `login was not tested: ${token.reason}`, hint: NO_ACCOUNT_TOKEN }]
   const findings: ReleaseFinding[] = []
   for (const { role, isWanted } of admissions) {
     const refusal = await logIn(hub, role, token.jwt, options)
@@ -126,21 +134,21 @@ async function loginFindings(
       findings.push({
         ...own,
         severity: 'error',
-        text: `can log in as ${role.name}, and so read that team's entries`,
-        hint: "let a team's role admit only accounts that nobody else uses; `plenum plan` shows whether it was changed in Vault",
+        text: `can log in as ${role.name} and read that team's entries`,
+        hint: "bind each team's role only to service accounts that no one else uses; run `plenum plan` to see whether the role was changed in Vault",
       })
     else if (refusal !== undefined && !['vault-denied', 'vault-bad-request'].includes(refusal.code))
       findings.push({
         ...own,
         severity: 'unchecked',
-        text: `cannot tell whether ${role.name} refuses it: ${refusal.message}`,
+        text: `could not check whether role ${role.name} rejects this account: ${refusal.message}`,
         hint: undefined,
       })
   }
   return findings
 }
 
-/** Undefined if Vault accepts the login. */
+/** Tries to log in and returns the error, or undefined if Vault accepts the login. */
 async function logIn(
   hub: OpenHub,
   role: HubRole,
@@ -159,7 +167,10 @@ async function logIn(
   }
 }
 
-/** Warnings, because a DAG's author can choose another team's queue too, unless a cluster policy forbids it. */
+/**
+ * Reports Kubernetes permissions that let DAG code bypass team isolation. These are only warnings, because a DAG author
+ * can also choose another team's queue unless a cluster policy forbids it.
+ */
 async function permissionFindings(facts: ReleaseFacts, kubectl: Kubectl): Promise<ReleaseFinding[]> {
   const accounts = accountsOfDagCode(facts)
   const findings: ReleaseFinding[] = []
@@ -168,16 +179,16 @@ async function permissionFindings(facts: ReleaseFacts, kubectl: Kubectl): Promis
       const allowed = await riskyPermissions(kubectl, accounts, namespace)
       for (const [index, account] of accounts.entries()) {
         const may = allowed[index] ?? []
-        // A team may do what it likes in a namespace of its own.
+        // Permissions in a namespace that only this team uses are harmless.
         const isOwn =
           namespace === account.namespace && namespace !== facts.release.namespace && isOfOneRole(namespace, facts)
-        const text = `runs DAG code and may ${may.join(', ')} in namespace ${namespace}, which undoes team isolation`
+        const text = `runs DAG code and is allowed to ${may.join(', ')} in namespace ${namespace}, which breaks team isolation`
         if (may.length > 0 && !isOwn)
           findings.push({ severity: 'warning', kind: 'account', name: accountName(account), text, hint: RESTRICT })
       }
     } catch (error) {
       if (!(error instanceof CommandError) || error.code !== 'kubectl-failed') throw error
-      const text = `cannot tell whether workers may create pods in namespace ${namespace}: ${error.message}`
+      const text = `could not check whether workers can create pods in namespace ${namespace}: ${error.message}`
       findings.push({
         severity: 'warning',
         kind: 'release',
@@ -195,4 +206,4 @@ function isOfOneRole(namespace: string, { release, roles }: ReleaseFacts): boole
 }
 
 const RESTRICT =
-  "that gives a DAG any team's token or credentials. Remove the permission (in the chart: allowPodLaunching: false, unless the executor needs it), or restrict it with an admission policy"
+  "this permission lets a DAG obtain any team's token or credentials. Remove it (in the chart: allowPodLaunching: false, unless the executor needs it), or restrict it with an admission policy"

@@ -10,8 +10,9 @@ import type { OperationOptions } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 /**
- * Readers may not see the record, and `verify` needs no token. So it tries the operator's login, then this machine's
- * credentials of `ci`, and warns if neither works. With `project`, the revocation of another project does not count.
+ * Throws if a revocation is pending. Client roles cannot read the record of pending revocations and `verify` does not
+ * require a token, so this tries the operator's login, then the local credentials of the `ci` role, and warns if
+ * neither works. If `project` is set, revocations of other projects are ignored.
  * @throws {ProblemsError | VaultError}
  */
 export async function requireNonePending(

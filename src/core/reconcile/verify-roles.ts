@@ -1,4 +1,4 @@
-/** Verifies a hub with the credentials on this machine: each look-up is made as the role that makes it in practice. */
+/** Verifies a hub with the credentials on this machine. Each lookup runs as the role that performs it in practice. */
 import { accessOf, type HubAccess, type HubRole, isReader, platformMethods, shortRoleName } from '../../hub/index.ts'
 import { podLogins } from '../../hub/job-account.ts'
 import type { FingerprintKey } from '../../base/sensitive/index.ts'
@@ -22,18 +22,18 @@ export interface VerificationOptions extends OperationOptions {
   readonly access: HubAccess
   readonly endpoint: Endpoint
   readonly key?: FingerprintKey
-  /** Only what concerns this project. Default: the whole hub. */
+  /** Limits the verification to this project. Default: the whole hub. */
   readonly project?: string | undefined
-  /** From `requestRoleTokens`. They are used instead of the roles' token files. */
+  /** Tokens from `requestRoleTokens`, used instead of the roles' token files. */
   readonly tokens?: RoleTokens | undefined
 }
 
-/** Errors that mean that no server answered. */
+/** Error codes that mean the server did not respond. */
 const SILENCE: ReadonlySet<string> = new Set(['vault-unreachable', 'vault-timeout', 'vault-tls'])
 
 /**
- * Fails if the server does not answer, so that there is one message about that instead of one for each role. Any answer
- * will do, even an error: the checks of the roles judge it.
+ * Throws if the server does not respond, so that the user gets one error instead of one per role. An error response
+ * counts as a response: the per-role checks deal with it.
  */
 export async function requireAnswer(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
   try {
@@ -50,7 +50,7 @@ export async function verifyWithCredentials(
   await requireAnswer(endpoint, signal)
   const borrowed = await borrowCredentials(hub, { access, endpoint, project, signal })
   const outdated = await rolesWithOutdatedCa(hub, { access, endpoint })
-  // One client for all roles, so that an operator's login that is refused too is tried only once.
+  // Share one operator client between all roles, so that a failing operator login is attempted only once.
   let shared: VaultClient | undefined
   const operator = () => (shared ??= connect(hub, { as: 'operator', endpoint }))
   const storedFor = (role: HubRole) =>
@@ -86,19 +86,22 @@ export async function verifyWithCredentials(
 
 const BROKEN_METHOD = {
   kubernetes:
-    "Vault cannot review tokens (its ClusterRoleBinding or token is gone, or it cannot reach the cluster's API)",
+    "Vault cannot review tokens (its ClusterRoleBinding or token is missing, or it cannot reach the cluster's API)",
   jwt: "Vault's copy of the cluster's signing keys is outdated",
 } as const
 
 export function refusedAccountHint(hub: OpenHub): string {
   const causes = new Set(podLogins(hub.target).map(({ kind }) => BROKEN_METHOD[kind]))
   return [
-    `\`${callFor('plan', hub)}\` compares the role. If that is in sync, the auth method is set up for another cluster, or ${[...causes].join(', or ')}`,
-    `\`${callFor('airflow config helm', hub)} --setup --reconfigure --kubectl\` sets it up again for this cluster`,
+    `run \`${callFor('plan', hub)}\` to check the role. If the role is in sync, either the auth method is set up for another cluster, or ${[...causes].join(', or ')}`,
+    `to set up the auth method again for this cluster, run \`${callFor('airflow config helm', hub)} --setup --reconfigure --kubectl\``,
   ].join('\n')
 }
 
-/** Airflow and the services check Vault's certificate with the CA in their own folders. By the role's name. */
+/**
+ * Returns the roles whose credential folder has an outdated CA, keyed by role name. Airflow and the services verify
+ * Vault's certificate with the CA in their own folder.
+ */
 export async function rolesWithOutdatedCa(
   hub: OpenHub,
   { access, endpoint }: Pick<VerificationOptions, 'access' | 'endpoint'>,
@@ -108,14 +111,18 @@ export async function rolesWithOutdatedCa(
     const files = hub.run.credentials(hub.environment, shortRoleName(role))
     if (!(await isCaCopyOutdated(files, endpoint))) continue
     const hint = `run \`${callFor('up', hub)}\`, then copy the folder to the machines that use it`
-    outdated.set(role.name, new Elsewhere(`${shown(files.authority)} lacks the CA of Vault's certificate`, hint))
+    outdated.set(
+      role.name,
+      new Elsewhere(`${shown(files.authority)} does not contain the CA that signed Vault's certificate`, hint),
+    )
   }
   return outdated
 }
 
 /**
- * Says where a role can log in, if this machine has not what it logs in with. Only in an environment whose Airflow logs
- * in with the identity that its platform gives it: there no single machine has to have everything.
+ * Returns where a role can be verified if its token or credentials are not on this machine. Applies only to
+ * environments where Airflow logs in with a platform identity, because no single machine needs all credentials in that
+ * setup.
  */
 export function elsewhereOf(
   hub: OpenHub,
@@ -126,25 +133,34 @@ export function elsewhereOf(
   if (platformMethods(access).length === 0) return undefined
   const files = roleFiles(hub, role, endpoint.storeId)
   if (files === undefined || readCredentials(files) !== undefined) return undefined
-  return new Elsewhere(`${shown(files.folder)} has no credentials`, 'verify it where `plenum up` has written them')
+  return new Elsewhere(
+    `${shown(files.folder)} has no credentials`,
+    'verify this role on the machine where `plenum up` wrote its credentials',
+  )
 }
 
-/** Undefined if the role has its platform's token here, or needs none. */
+/**
+ * Explains why a role's platform token is unavailable. Returns undefined if the token is available or the role does not
+ * need one.
+ */
 export function missingToken(hub: OpenHub, { name, login }: HubRole, tokens?: RoleTokens): Elsewhere | undefined {
   const token = tokens?.get(name)
   if (login === undefined || token?.jwt !== undefined) return undefined
   if (token !== undefined) return new Elsewhere(token.reason, NO_ACCOUNT_TOKEN, true)
   if (isReadable(login.tokenFile)) return undefined
-  return new Elsewhere(`${login.tokenFile} cannot be read here`, whereAirflowIs(hub, login), true)
+  return new Elsewhere(`cannot read ${login.tokenFile} on this machine`, whereAirflowIs(hub, login), true)
 }
 
 export const NO_ACCOUNT_TOKEN =
-  'the account must exist (install or upgrade the release), and you need permission to create serviceaccounts/token'
+  'the service account must exist (install or upgrade the release), and you need permission to create serviceaccounts/token'
 
-/** For commands that succeed without having logged in as the roles with these names. */
+/**
+ * Warns that the logins of the named roles were not tested. For commands that succeed without logging in as these
+ * roles.
+ */
 export function warnOfUntried(hub: OpenHub, names: readonly string[], observer: Observer): void {
   const login = accessOf(hub.hub, hub.target).roles.find(({ name }) => names.includes(name))?.login
   if (login === undefined) return
-  const text = `Airflow's login was not tried: this machine has no token for ${names.join(', ')}`
+  const text = `Airflow's login was not tested: this machine has no token for ${names.join(', ')}`
   warn(observer, text, whereAirflowIs(hub, login))
 }

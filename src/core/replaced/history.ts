@@ -3,7 +3,7 @@ import type { KvMount, KvVersion } from '../../vault/kv-mount.ts'
 import type { Earlier } from './returns.ts'
 import type { EntryName } from './secrets.ts'
 
-/** The readable versions before `version`, newest first. It needs no permission to read metadata. */
+/** Returns the readable versions before `version`, newest first. Does not need permission to read metadata. */
 export async function readVersionsBefore(
   kv: Pick<KvMount, 'readValue'>,
   entry: EntryName,
@@ -12,7 +12,7 @@ export async function readVersionsBefore(
   const earlier: Earlier[] = []
   for (let number = version - 1; number > 0; number -= 1) {
     const read = await kv.readValue(path, number)
-    // Vault has dropped this version, and so all before it.
+    // Vault has pruned this version, so all older versions are gone too.
     if (read.version === 0) break
     if (read.data !== undefined) earlier.push({ version: number, fields: fieldsOf(entry, read.data) })
   }

@@ -1,11 +1,13 @@
 /**
- * Keeps a replaced value replaced: finds the fields that a write would take back to an earlier value.
+ * Prevents replaced values from being restored by accident: finds the fields that a write would revert to an earlier
+ * value.
  *
- *   readReturns    reads an entry's history, and asks `findReturns` (pure) which fields go back
- *   RevokedValues  keyed digests of revoked secrets, which outlive their versions
- *   pending-set    the mark on fields that `plenum set` changed, until the change has reached other checkouts
+ *   readReturns    reads an entry's history and calls `findReturns` (pure) to find the reverted fields
+ *   RevokedValues  keyed digests of revoked secrets, which remain after the versions are gone
+ *   pending-set    marks fields changed by `plenum set` until the change reaches other checkouts
  *
- * It decides nothing about a write. The plan, `promote` and `sync` treat what it finds as drift or as a conflict.
+ * This module does not block writes itself. The plan, `promote` and `sync` treat its findings as drift or as a
+ * conflict.
  */
 export { PENDING_SET } from '../../hub/marks.ts'
 export { checkoutId, settledSet, withPendingSet } from './pending-set.ts'

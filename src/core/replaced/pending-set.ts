@@ -1,11 +1,12 @@
 /**
- * The mark on an entry whose fields `plenum set` changed in one checkout's files and in Vault. Other checkouts, such as
- * a pipeline's, may not have that change yet, and would undo it.
+ * Marks the fields that `plenum set` changed in Vault and in the files of one checkout. Other checkouts, such as a
+ * pipeline's, may not have the change yet and would otherwise undo it.
  *
- *   plenum-set: {"host":"3fa91c07"}            set in the checkout 3fa91c07
- *   plenum-set: {"host":"3fa91c07 applied"}    that checkout has applied it since, and may change it again
+ *   plenum-set: {"host":"3fa91c07"}            set in checkout 3fa91c07
+ *   plenum-set: {"host":"3fa91c07 applied"}    that checkout has since applied it, and may change it again
  *
- * The first apply from another checkout that has the change removes the mark. It holds names, and nothing of a value.
+ * The first apply from another checkout that has the change removes the mark. The mark contains field names, never
+ * values.
  */
 import { createHash } from 'node:crypto'
 import { hostname } from 'node:os'
@@ -13,7 +14,7 @@ import { isJsonObject, parseJsonText } from '../../airflow/index.ts'
 import type { CustomMetadata, Hub } from '../../hub/index.ts'
 import { PENDING_SET } from '../../hub/marks.ts'
 
-/** Stands for all fields where their names do not fit: Vault takes 512 printable bytes. */
+/** Wildcard for all fields, used when the field names exceed Vault's metadata limit of 512 printable bytes. */
 const ALL = '*'
 const FITS = /^[ -~]{1,512}$/
 
@@ -26,13 +27,13 @@ export function withPendingSet(marks: CustomMetadata, fields: readonly string[],
   return FITS.test(next[PENDING_SET] ?? ALL) ? next : withFields(marks, [[ALL, checkout]])
 }
 
-/** Whether the files of this checkout may still lack the change of a field. */
+/** Returns a predicate that is true for fields whose `plenum set` change may be missing from this checkout's files. */
 export function pendingFields(marks: CustomMetadata, checkout: string): (field: string) => boolean {
   const fields = new Map(fieldsIn(marks).filter(([, state]) => state !== applied(checkout)))
   return (field) => fields.has(field) || fields.has(ALL)
 }
 
-/** The marks after an apply has made Vault equal to the files of this checkout. It changed the fields `written`. */
+/** Returns the entry's marks after an apply from this checkout. `written` lists the fields that the apply changed. */
 export function settledSet(marks: CustomMetadata, checkout: string, written: readonly string[]): CustomMetadata {
   const own = fieldsIn(marks).filter(([field, state]) => state.startsWith(checkout) && !written.includes(field))
   const next = withFields(

@@ -1,11 +1,18 @@
-/** An id that is changed in plenum.yaml deletes one entry and creates another. The old entry's history still counts. */
+/**
+ * Checks a renamed entry against the history of its old ID. Changing an ID in plenum.yaml deletes one entry and creates
+ * another.
+ */
 import { canonicalJson } from '../../base/sensitive/index.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
 import { type ActualEntry, idOf, type Return } from '../plan/index.ts'
 import { readVersionsBefore } from './history.ts'
 import { type EntryName, type Fields, isDistinctive } from './secrets.ts'
 
-/** Returns a check for new entries: which of their secrets were replaced in one of the `deleted`. @throws {VaultError} */
+/**
+ * Returns a function that finds the secrets of a new entry that had already been replaced in one of the `deleted`
+ * entries.
+ * @throws {VaultError}
+ */
 export async function readPredecessors(
   kv: KvMount,
   deleted: readonly ActualEntry[],

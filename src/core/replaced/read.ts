@@ -1,4 +1,4 @@
-/** Reads what `returns.ts` needs for one entry. The history is read only if a guarded field changes. */
+/** Reads the data that `returns.ts` needs for one entry. The history is read only if a guarded field changes. */
 import { RENAMED_FROM } from '../../hub/index.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
 import type { Return } from '../plan/index.ts'
@@ -10,9 +10,11 @@ import { isSecretValue, revocableFields } from './secrets.ts'
 
 interface Reading extends Omit<Write, 'isPending'> {
   readonly path: string
-  /** The newest version, or 0. */
+  /** The newest version of the entry, or 0 if it has none. */
   readonly version: number
-  /** The entry's custom metadata and the checkout whose files are applied. Default: the values do not come from files. */
+  /**
+   * The entry's custom metadata and the ID of the checkout being applied. Omit if the values do not come from files.
+   */
   readonly files?: { readonly marks: Readonly<Record<string, string>>; readonly checkout: string }
   readonly revoked: readonly RevokedValues[]
 }

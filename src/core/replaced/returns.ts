@@ -1,11 +1,11 @@
 /**
- * Decides which fields a write would take back. Pure.
+ * Determines which fields a write would revert to an earlier value. Pure.
  *
- * | the field                                   | goes back if its new value                            |
- * |---------------------------------------------|-------------------------------------------------------|
- * | is a secret                                 | is that of an earlier version, or was revoked         |
- * | was changed by a `set` that has not arrived | is that of an earlier version; its absence counts too |
- * | is any other                                | was revoked, in an entry without a secret             |
+ * | the field                        | is reverted if its new value                        |
+ * |----------------------------------|-----------------------------------------------------|
+ * | is a secret                      | matches an earlier version, or was revoked          |
+ * | was changed by a pending `set`   | matches an earlier version (being unset counts too) |
+ * | is anything else                 | was revoked, and the entry has no secret field      |
  */
 import { isSameJson, type Json, type Sensitive } from '../../base/sensitive/index.ts'
 import type { Return } from '../plan/index.ts'
@@ -13,7 +13,7 @@ import { type EntryName, type Fields, isSecretValue } from './secrets.ts'
 
 export interface Write {
   readonly entry: EntryName
-  /** The newest version. Undefined if it is deleted, or there is none. */
+  /** The fields of the newest version. Undefined if that version is deleted or the entry does not exist. */
   readonly present: Fields | undefined
   readonly after: Fields
   readonly isPending: (field: string) => boolean
@@ -29,14 +29,18 @@ export function changedFields(before: Fields | undefined, after: Fields): string
   return [...names].filter((name) => !isSame(before?.get(name), after.get(name))).sort()
 }
 
-/** The changed fields for which the history matters. */
+/** Returns the changed fields that must be checked against the entry's history. */
 export function guardedFields({ entry, present, after, isPending }: Write): string[] {
   return changedFields(present, after).filter(
     (field) => isSecretValue(entry, after, field) || (present !== undefined && isPending(field)),
   )
 }
 
-/** `earlier` are the readable versions before the newest, newest first. `revoked` and `leftBehind` are fields of `write.after`. */
+/**
+ * Returns the fields that a write would revert. `earlier` lists the readable versions before the newest, newest first.
+ * `revoked` and `leftBehind` name the fields of `write.after` whose value was revoked, or was replaced before the entry
+ * moved.
+ */
 export function findReturns(
   write: Write,
   earlier: readonly Earlier[],
@@ -62,8 +66,9 @@ export function findReturns(
 }
 
 /**
- * A deleted version cannot be read. An entry that is declared again with the values that it had last is not going back.
- * It is if the last readable version has another secret, or if all its values are those of a version before the deleted one.
+ * Decides whether recreating a deleted entry would revert a secret. The deleted version cannot be read, and declaring
+ * the entry again with its last values is allowed. So it counts as a revert only if the last readable version has a
+ * different secret, or if all new values match a version before the deleted one.
  */
 function wasReplacedBeforeDeletion(
   after: Fields,

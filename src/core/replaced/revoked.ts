@@ -1,14 +1,14 @@
 /**
- * Remembers revoked secrets after their versions are gone. Each project has two records in Vault, one for what Airflow
- * reads and one for its service secrets (`revokedPath`):
+ * Remembers revoked secrets after their versions are gone. Each project has two records in Vault, one for the entries
+ * that Airflow reads and one for its service secrets (`revokedPath`):
  *
  *   {"format": 1, "key": "<32 random bytes>", "entries": {"connection:broker": ["<HMAC-SHA-256 of a value>"]}}
  *
- * An optional `replaced` has the same form as `entries`. It holds the earlier secrets of entries that moved without
- * their history.
+ * The optional `replaced` key has the same format as `entries`. It contains the earlier secrets of entries that moved
+ * without their history.
  *
- * Invariant: whoever reads a record can test guesses against it. So it is stored as a secret, and only roles that may
- * read the values themselves may read it.
+ * Invariant: anyone who can read a record can test guesses against it. It is therefore stored as a secret, and only
+ * roles that can read the values themselves can read it.
  */
 import { randomBytes } from 'node:crypto'
 import { z } from 'zod'
@@ -47,7 +47,7 @@ interface RevokedRecord {
 type Versioned = EntryName & {
   readonly path: string
   readonly version: number
-  /** It was revoked by its own name, and not with its project. */
+  /** True if the entry was revoked individually rather than as part of its project. */
   readonly isNamed?: boolean
 }
 
@@ -57,17 +57,20 @@ interface Vault {
   readonly signal?: AbortSignal | undefined
 }
 
-/** A record, with the entries that had each digest. */
+/** A record of revoked values, indexed so that `entries` maps each digest to the entries that had it. */
 interface Index {
   readonly key: string
   readonly entries: ReadonlyMap<string, readonly string[]>
-  /** By entry. */
+  /** The digests of replaced secrets, keyed by entry. */
   readonly replaced: ReadonlyMap<string, readonly string[]>
 }
 
-/** The records of one Vault. Each is read once, and only when an entry is about to change. */
+/**
+ * Reads the records of revoked values from one Vault. Each record is read at most once, and only when an entry is about
+ * to change.
+ */
 export class RevokedValues {
-  /** The entries, as `kind:id`, whose own record this token may not read. */
+  /** The entries, as `kind:id`, that could not be checked because this token cannot read their record. */
   readonly unchecked: Set<string> = new Set()
   readonly #vault: Vault
   readonly #records = new Map<string, Promise<Index | 'hidden' | undefined>>()
@@ -77,7 +80,11 @@ export class RevokedValues {
     this.#vault = vault
   }
 
-  /** A secret counts under every id, so that a rename does not bring it back. @throws {CommandError | VaultError} */
+  /**
+   * Returns whether the field's value was revoked. A revoked secret matches under any ID, so renaming an entry cannot
+   * restore it.
+   * @throws {CommandError | VaultError}
+   */
   async has(entry: EntryName, fields: Fields, field: string): Promise<boolean> {
     const value = fields.get(field)
     if (value === undefined) return false
@@ -94,8 +101,8 @@ export class RevokedValues {
   }
 
   /**
-   * Whether the entry had the secret in a version that a move left behind. `formerId` is from a mark that its team can
-   * write, so with teams apart it counts only in that team's record.
+   * Returns whether the entry had this secret in a version that was lost when the entry moved. `formerId` comes from a
+   * mark that the entry's team can write, so with `teams: apart` it is only matched against that team's own record.
    * @throws {CommandError | VaultError}
    */
   async wasLeftBehind(entry: EntryName, formerId: string | undefined, value: Sensitive<Json>): Promise<boolean> {
@@ -133,7 +140,10 @@ export function recordRevoked(vault: Vault, entries: readonly Versioned[]): Prom
   return addDigests(vault, entries, 'entries')
 }
 
-/** The same for entries whose versions are about to be left behind. @throws {CommandError | VaultError} */
+/**
+ * Records the secrets of entries that are about to move without their version history.
+ * @throws {CommandError | VaultError}
+ */
 export function recordLeftBehind(vault: Vault, entries: readonly Versioned[]): Promise<void> {
   return addDigests(vault, entries, 'replaced')
 }
@@ -169,10 +179,10 @@ async function addDigests(vault: Vault, entries: readonly Versioned[], part: 'en
   }
 }
 
-/** By path. */
+/** The records of revoked values, keyed by path. */
 export type RevokedRecords = Sensitive<ReadonlyMap<string, RevokedRecord>>
 
-/** All records, for a restore that is about to replace them. @throws {CommandError | VaultError} */
+/** Reads all records of revoked values, before a restore replaces them. @throws {CommandError | VaultError} */
 export async function readRevokedRecords(vault: Vault): Promise<RevokedRecords> {
   const { hub, client, signal } = vault
   const records = new Map<string, RevokedRecord>()
@@ -184,7 +194,10 @@ export async function readRevokedRecords(vault: Vault): Promise<RevokedRecords> 
   return sensitive(records)
 }
 
-/** Adds digests and removes none. Returns the paths that have another key, and so cannot take them. */
+/**
+ * Merges digests into the records in Vault without removing any. Returns the paths that could not be merged because
+ * their record uses a different key.
+ */
 export async function mergeRevokedRecords(vault: Vault, records: RevokedRecords): Promise<string[]> {
   const { hub, client, signal } = vault
   const left: string[] = []
@@ -207,7 +220,10 @@ function leftBehindIn(record: RevokedRecord | undefined): { replaced?: RevokedRe
   return record?.replaced === undefined ? {} : { replaced: record.replaced }
 }
 
-/** 128 bits, so that about 15,000 values of a project, in up to 10,000 entries, fit into Vault's limits for one record. */
+/**
+ * Returns a digest truncated to 128 bits, so that about 15,000 values in up to 10,000 entries of a project fit within
+ * Vault's limits for one record.
+ */
 function digestOf(value: Sensitive<Json>, key: string): string {
   return fingerprint(value, sensitive(Buffer.from(key, 'base64'))).slice(0, 32)
 }
@@ -221,7 +237,10 @@ async function readIndex(vault: Vault, path: string): Promise<Index | undefined>
   return { key: record.key, entries, replaced: new Map(Object.entries(record.replaced ?? {})) }
 }
 
-/** `mayUndelete` is for a revocation or a restore, which an expired record must not stop. */
+/**
+ * Reads one record. With `mayUndelete`, an expired record is undeleted first, so that it does not block a revocation or
+ * a restore.
+ */
 async function readRecord(
   { hub, client, signal }: Vault,
   path: string,
@@ -229,10 +248,10 @@ async function readRecord(
 ): Promise<{ readonly version: number; readonly record?: RevokedRecord }> {
   const read = await readSecret(client, hub.vault.mount, path, { signal })
   if (read.kind === 'deleted' && read.isExpired === true && !read.destroyed) {
-    // Counting it as empty would let revoked values come back.
+    // Treating an expired record as empty would allow revoked values to be written again.
     const undelete = () => undeleteSecretVersion(client, hub.vault.mount, path, read.version, signal)
     if (mayUndelete && (await unlessDenied(undelete)) !== 'hidden') return readRecord({ hub, client, signal }, path)
-    throw new CommandError('vault-versions-expire', `${visible(path)}, the record of revoked values, has expired`, {
+    throw new CommandError('vault-versions-expire', `the record of revoked values at ${visible(path)} has expired`, {
       hint: `turn delete_version_after off, then run \`vault kv undelete -mount=${hub.vault.mount} -versions=${read.version} ${visible(path)}\``,
     })
   }
@@ -241,14 +260,14 @@ async function readRecord(
   if (parsed.success) return { version: read.version, record: parsed.data }
   throw new CommandError(
     'revoked-values-unreadable',
-    `${visible(path)} is not a record of revoked values in format 1`,
+    `${visible(path)} is not a valid record of revoked values (expected format 1)`,
     {
       hint: 'upgrade Plenum, or restore the previous version with `vault kv rollback`',
     },
   )
 }
 
-/** Undefined if the mount does not exist yet. */
+/** Runs a read. Returns undefined if the mount does not exist yet, or 'hidden' if access is denied. */
 async function unlessMissing<T>(read: () => Promise<T>): Promise<T | 'hidden' | undefined> {
   try {
     return await unlessDenied(read)

@@ -1,10 +1,16 @@
-/** Finds the secrets that a write would take from a sample file. An embedded environment may have them. Pure. */
+/**
+ * Finds the secrets that a write would take from a sample file. Sample values are allowed in an embedded environment.
+ * Pure.
+ */
 import type { ValueSource, VaultTarget } from '../../hub/index.ts'
 import type { Hold } from '../plan/index.ts'
 import { changedFields, type Write } from './returns.ts'
 import { isSecretValue } from './secrets.ts'
 
-/** `samples` would replace or remove a secret, and are refused. `written` are new secrets, and other changes. */
+/**
+ * Returns the changed fields that come from a sample file. `samples` would replace or remove an existing secret and are
+ * rejected. `written` are new secrets and other changes, which are allowed.
+ */
 export function secretsFromSamples(
   { entry, present, after }: Omit<Write, 'isPending'>,
   target: VaultTarget,

@@ -1,4 +1,4 @@
-/** Decides which fields are secrets, which never return to an earlier value by themselves. Pure. */
+/** Decides which fields are secrets. Plenum never reverts a secret to an earlier value automatically. Pure. */
 import { isSecretField, isSensitiveName, parseJsonText } from '../../airflow/index.ts'
 import { classifyName, isSecretHost } from '../../airflow/detect/index.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
@@ -10,7 +10,10 @@ export interface EntryName extends Pick<DeclaredEntry, 'kind' | 'id'> {
 
 export type Fields = ReadonlyMap<string, Sensitive<Json>>
 
-/** `fields` are all of one version, because the type of a connection says which keys of its `extra` are secret. */
+/**
+ * Returns whether a field is a secret. `fields` must contain all fields of one version, because the connection type
+ * determines which keys of `extra` are secret.
+ */
 export function isSecretValue(entry: EntryName, fields: Fields, field: string): boolean {
   const value = fields.get(field)
   if (value === undefined) return false
@@ -18,7 +21,7 @@ export function isSecretValue(entry: EntryName, fields: Fields, field: string): 
   const verdict = classify(entry, field, value)
   if (entry.kind === 'variable') {
     if (isSensitiveName(entry.id)) return verdict !== 'configuration'
-    // A JSON document of settings may toggle, even if a secret is among them.
+    // A JSON document of settings may legitimately switch back to an earlier value, even if it includes a secret.
     const clear = value.reveal()
     return verdict === 'secret' && typeof clear === 'string' && !isDocument(clear)
   }
@@ -29,13 +32,19 @@ export function isSecretValue(entry: EntryName, fields: Fields, field: string): 
   return isByName ? verdict !== 'configuration' : verdict === 'secret'
 }
 
-/** The fields that a revocation of this very entry is about. Its secret may be one that Plenum does not recognise. */
+/**
+ * Returns the fields to revoke when this entry is revoked individually. Falls back to `value` or `host`, because the
+ * entry may contain a secret that Plenum does not recognise.
+ */
 export function revocableFields(entry: EntryName, fields: Fields): string[] {
   const secrets = [...fields.keys()].filter((field) => isSecretValue(entry, fields, field))
   return secrets.length > 0 ? secrets : [entry.kind === 'variable' ? 'value' : 'host'].filter((one) => fields.has(one))
 }
 
-/** Whether another entry with the same value has the same secret. Not so for the `user` or `region` of a service secret. */
+/**
+ * Returns whether the same value in another entry would be the same secret. This is false for fields such as the `user`
+ * or `region` of a service secret.
+ */
 export function isDistinctive(entry: EntryName, fields: Fields, field: string): boolean {
   const value = fields.get(field)
   if (value === undefined || !isSecretValue(entry, fields, field)) return false

@@ -1,4 +1,4 @@
-/** Finds out who is making a change, for its change record: the token's identity, the command, and where it runs. */
+/** Determines the author for a change record: the token's identity, the command, and where the command runs. */
 import { hostname, userInfo } from 'node:os'
 import type { Author } from '../../hub/change-records.ts'
 import type { EnvSource } from '../../hub/index.ts'
@@ -13,7 +13,7 @@ import { addWritten } from './written.ts'
 
 const tokens = new WeakMap<VaultClient, Promise<TokenInfo | undefined>>()
 
-/** The hub's KV mount, for writes that are to have change records. */
+/** Returns the hub's KV mount, set up so that every write gets a change record. */
 export function authoredMount(hub: OpenHub, client: VaultClient, options: KvMountOptions = {}): KvMount {
   return kvMount(client, hub.hub.vault.mount, { ...recordingOf(hub, client), ...options })
 }
@@ -27,7 +27,7 @@ export function recordingOf(hub: OpenHub, client: VaultClient): Recording {
   }
 }
 
-/** Looks the token up on the first call, and once for each client. */
+/** Returns a function that determines the author. The token is looked up on first use, once per client. */
 function authorOf(hub: OpenHub, client: VaultClient): () => Promise<Author> {
   let author: Author | undefined
   return async () => {
@@ -41,7 +41,10 @@ function authorOf(hub: OpenHub, client: VaultClient): () => Promise<Author> {
   }
 }
 
-/** Undefined if the lookup fails, which must not stop a write. Only a denial is remembered. */
+/**
+ * Looks up the client's token. Returns undefined on failure, because a failed lookup must not block a write. Of the
+ * failures, only a permission denial is cached.
+ */
 function tokenOf(client: VaultClient): Promise<TokenInfo | undefined> {
   const token =
     tokens.get(client) ??
@@ -58,7 +61,7 @@ function identityOf({ hub, target, env }: OpenHub, token: TokenInfo): Author {
   const { kind, name } = holderOf(hub, token)
   if (kind === 'person') return { person: name }
   if (kind === 'role') return { role: token.metadata['role_name'] ?? token.metadata['role'] }
-  // A command that starts the embedded server acts for the operator with the root token.
+  // A command that starts the embedded server uses the root token on behalf of the operator.
   const isOperator = name === 'root' && target.kind === 'embedded' && !env.get('VAULT_TOKEN')
   return isOperator ? { role: operatorName(hub) } : { token: name }
 }

@@ -1,8 +1,9 @@
 /**
- * Serves the store of a stopped embedded server to a long-running process, and only while that process uses it.
+ * Lets a long-running process use the store of a stopped embedded server, by starting a server only while it is needed.
  *
- * Invariant: other commands work as if nothing ran. The server is unlisted, so `down` does not signal this process and no
- * Airflow gets its address. It stops as soon as it is idle and another command waits for its turn.
+ * Invariant: other commands behave as if no server were running. The server is unlisted, so `down` does not signal this
+ * process and Airflow never gets its address. It stops as soon as it is idle and another command is waiting for the
+ * store.
  */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
@@ -14,16 +15,16 @@ import { findRunning } from './running.ts'
 import { requireStoreConsent } from './store-location.ts'
 import { inTurn, isTurnWanted } from './turn.ts'
 
-/** Long enough for the requests of one screen to share a start. */
+/** How long an idle server keeps running. Long enough for all requests of one screen to share one server start. */
 const IDLE_MS = 3000
 const POLL_MS = 25
-/** While it waits for the turn, it checks this often whether the other command has started a server. */
+/** How often to check, while waiting for the store, whether the other command has started a server. */
 const RECHECK_MS = 250
-/** How long a server that is shutting down may keep the store. */
+/** How long to wait for a server that is shutting down to release the store. */
 const PATIENCE_MS = 15_000
 
 interface Loan {
-  /** Undefined if another process has started the server meanwhile. */
+  /** Resolves to undefined if another process has started the server in the meantime. */
   readonly server: Promise<Unlisted | undefined>
   readonly ended: Promise<void>
   users: number
@@ -42,7 +43,10 @@ export class BorrowedStore {
     this.#observer = observer
   }
 
-  /** `work` gets undefined if another process has started the server. @throws {CommandError | StoreError | KeyFileError} */
+  /**
+   * Runs `work` with the borrowed server, or with undefined if another process has started the server.
+   * @throws {CommandError | StoreError | KeyFileError}
+   */
   async use<T>(work: (server: Unlisted | undefined) => Promise<T>): Promise<T> {
     while (this.#loan?.isEnding === true) await this.#loan.ended
     this.#closing.signal.throwIfAborted()
@@ -66,11 +70,11 @@ export class BorrowedStore {
     const started = new Promise<Unlisted>((resolve) => (announce = resolve))
     const served = this.#whileStopped(async (server) => {
       announce(server)
-      // Decided and marked in one step, so that no user joins in between.
+      // Check and set `isEnding` in one synchronous step, so that no caller can start using the server in between.
       await waitUntil({ waitMs: Infinity, intervalMs: POLL_MS }, () => (loan.isEnding = this.#shouldEnd(loan)))
     }).finally(() => (this.#loan = undefined))
     const server = Promise.race([started, served.then(() => undefined)])
-    // A failure to start reaches the users through `server`. A failure to stop has no user left.
+    // Callers see a startup failure through `server`. A shutdown failure has no caller left, so it becomes a warning.
     const ended = served.catch((error: unknown) => {
       if (loan.isEnding)
         warn(this.#observer, `the store was not closed cleanly: ${describeFailure(error).problems[0]?.message}`)
@@ -83,7 +87,7 @@ export class BorrowedStore {
     return this.#closing.signal.aborted || (users === 0 && (Date.now() - usedAt > IDLE_MS || isTurnWanted(this.#hub)))
   }
 
-  /** Does not call `serve` if a server runs. */
+  /** Starts an unlisted server and passes it to `serve`. Does nothing if a server is already running. */
   async #whileStopped(serve: (server: Unlisted) => Promise<void>): Promise<void> {
     const hub = this.#hub
     requireStoreConsent(hub)

@@ -1,5 +1,5 @@
 /**
- * Logs in to a hub's Vault. The first login that is available counts:
+ * Logs in to a hub's Vault with the first available credentials, in this order:
  *
  *   as             1                2                3                4
  *   operator       VAULT_TOKEN      saved session    `auth`
@@ -9,15 +9,15 @@
  *   monitor        its own files    VAULT_TOKEN      saved session    `auth`
  *   a `HubRole`    its own files, or its platform's token: these callers test what the role itself can read
  *
- * In a CronJob's pod, the token of its service account takes the place of the files of `backup` and `rotate`.
+ * In a CronJob's pod, `backup` and `rotate` use the service account token instead of their files.
  *
- * `auth` is the login that plenum.yaml declares, by default `~/.vault-token`. On the embedded server it is the
- * operator's AppRole. An expired session stops a person's command, but a job must outlast whoever logged in on its
- * machine: it skips a session that has expired, or that is for the embedded server.
+ * `auth` is the login declared in plenum.yaml, by default `~/.vault-token`. On the embedded server it is the operator's
+ * AppRole. An expired session fails an interactive command, but a job must keep working after the session of a user on
+ * its machine expires. Jobs therefore skip a session that has expired or that is for the embedded server.
  *
- * Invariant: role files, platform tokens and declared logins reach only a server that passes `requireOwnServer`. A
- * session is found only at the addresses where it was made. VAULT_TOKEN and `~/.vault-token` go wherever VAULT_ADDR
- * points, as they do with the `vault` command, unless that is the Vault of another environment.
+ * Invariant: role files, platform tokens and declared logins are sent only to a server that passes `requireOwnServer`.
+ * A session is used only for the addresses that it was created for. VAULT_TOKEN and `~/.vault-token` are sent to any
+ * VAULT_ADDR, as with the `vault` command, unless that address is the Vault of another environment.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -57,29 +57,35 @@ import { isReadable, requireCredentials, roleFiles, whereAirflowIs } from './rol
 import { readSession, type SavedSession } from './saved-session.ts'
 import { sessionTokens } from './session-tokens.ts'
 
-/** A command that can run unattended, with a role of its own. */
+/** A command that can run unattended and has its own role. */
 export type Job = 'sync' | keyof typeof TIMER
 
 export interface ConnectOptions {
   readonly as: 'operator' | Job | HubRole
   readonly endpoint: Endpoint
-  /** Credentials that came from this very server, to use instead of stored ones. They need no check. */
+  /**
+   * Credentials to use instead of the stored ones. They must have been issued by this server, so the server check is
+   * skipped.
+   */
   readonly issued?: Credentials | undefined
   /** For a role with a platform login: the token to use instead of its token file. */
   readonly jwt?: Sensitive<string> | undefined
-  /** Has the VAULT_TOKEN that counts. Default: the hub's variables. */
+  /** The environment to read VAULT_TOKEN from. Default: the hub's environment variables. */
   readonly env?: NodeJS.ProcessEnv | undefined
 }
 
 /**
- * The client's first request checks the server and logs in. The caller closes the client.
+ * Returns a client, which the caller must close. Its first request checks the server and logs in.
  * @throws {CommandError} if no login is available
  */
 export function connect(hub: OpenHub, options: ConnectOptions): VaultClient {
   return openClient(options.endpoint, tokensFor(hub, options))
 }
 
-/** The login of `connect`, for callers that need the token itself or several clients. @throws {CommandError} */
+/**
+ * Returns the token provider that `connect` uses, for callers that need the token itself or several clients.
+ * @throws {CommandError}
+ */
 export function tokensFor(hub: OpenHub, options: ConnectOptions): TokenProvider {
   const { as, endpoint, issued, env = hub.env.all() } = options
   if (hub.onlyToken !== undefined) return staticToken(hub.onlyToken)
@@ -99,7 +105,10 @@ export function loginSource(hub: OpenHub, endpoint: Endpoint, env: NodeJS.Proces
   return hub.target.kind === 'remote' && hub.target.auth.kind !== 'ambient' ? 'auth' : 'token-file'
 }
 
-/** Whether that login is a machine's AppRole, which gets a new token each time, and not a person's own. */
+/**
+ * Returns whether the operator logs in with a machine's AppRole, which issues a new token each time, rather than with a
+ * personal token.
+ */
 export function usesAppRole(hub: OpenHub, endpoint: Endpoint): boolean {
   const source = loginSource(hub, endpoint)
   return (
@@ -107,18 +116,21 @@ export function usesAppRole(hub: OpenHub, endpoint: Endpoint): boolean {
   )
 }
 
-/** Whether `connect` uses the job's own role, and not the operator's login. */
+/** Returns whether `connect` uses the job's own role rather than the operator's login. */
 export function usesOwnRole(hub: OpenHub, job: Job, endpoint: Endpoint): boolean {
   return jobTokens(hub, job, endpoint, hub.env.all()) !== undefined
 }
 
-/** The token in VAULT_TOKEN, else the one that `vault login` saved. @throws {CommandError} if there is neither. */
+/**
+ * Uses VAULT_TOKEN or, if that is not set, the token saved by `vault login`.
+ * @throws {CommandError} if neither exists.
+ */
 export function ambientTokens(env: NodeJS.ProcessEnv, hub?: OpenHub): TokenProvider {
   const { token } = readVaultEnvironment(env)
   if (token !== undefined) return staticToken(token)
   const file = join(homeOf(env), '.vault-token')
   if (existsSync(file)) return fileToken(file)
-  if (hub === undefined) throw new CommandError('token-missing', 'no token', { hint: 'set VAULT_TOKEN' })
+  if (hub === undefined) throw new CommandError('token-missing', 'no Vault token found', { hint: 'set VAULT_TOKEN' })
   throw new CommandError('token-missing', `not logged in to ${hub.environment}`, {
     hint: 'run `plenum login`, set VAULT_TOKEN, or declare `auth` for the environment in plenum.yaml',
   })
@@ -136,15 +148,18 @@ function sessionFor(hub: OpenHub, as: 'operator' | Job, endpoint: Endpoint): Sav
   return endpoint.storeId === undefined && session.expiresAt > Date.now() ? session : undefined
 }
 
-/** The job's own role, whatever other login there is. Undefined if this machine does not have its files. */
+/**
+ * Logs in with the job's own role, ignoring any other login. Returns undefined if the role's files are not on this
+ * machine.
+ */
 export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): TokenProvider | undefined {
-  // The embedded server is backed up with its unseal key, and has no such role.
+  // The embedded server has no backup role, because it is backed up with its unseal key.
   if (job === 'backup' && hub.target.kind === 'embedded') return undefined
   const tokenFile = hub.env.get(ACCOUNT_TOKEN_VARIABLE)
   const mount = jobPlatform(hub.target, job)?.mount
   if (tokenFile && mount !== undefined && job !== 'sync') {
     const role = timerRoleName(hub.hub, job)
-    const hint = `the role ${role} was moved, revoked or deleted: run the job's command with \`--schedule kubernetes\` and this namespace again, and apply its manifests\nif Airflow's logins fail too, \`${callFor('verify', hub)} --kubectl\` checks auth/${mount}`
+    const hint = `the role ${role} was moved, revoked or deleted: run the job's command again with \`--schedule kubernetes\` and this namespace, then apply the manifests\nif Airflow's logins also fail, run \`${callFor('verify', hub)} --kubectl\` to check auth/${mount}`
     const isRefusal = ({ code }: VaultError): boolean => code === 'vault-denied' || code === 'vault-bad-request'
     return guarded(hub, endpoint, withHint(platformToken({ mount, role, tokenFile, now: Date.now }), isRefusal, hint))
   }
@@ -152,7 +167,8 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
   const held = readCredentials(files)
   if (held === undefined) return undefined
   const name = job === 'sync' ? roleOf(accessOf(hub.hub, hub.target), { kind: job }).name : timerRoleName(hub.hub, job)
-  // Each login reads the files again, so a new secret ID needs no restart. They may be empty while they are copied.
+  // Reread the files on each login, so that a new secret ID works without a restart. Fall back to the credentials read
+  // at startup, because the files may be empty while they are being copied.
   const current = (): Credentials => readCredentials(files) ?? held
   const tokens = appRoleToken({
     mount: AUTH_MOUNT,
@@ -169,8 +185,9 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
 }
 
 /**
- * `sync` and `monitor` are restarted or repeated within minutes, so they record a refused login on disk. Timers run
- * hourly at most, which Vault's count of failures does not outlast.
+ * Returns the folder in which to record a rejected login. Only `sync` and `monitor` need one, because they are
+ * restarted or repeated within minutes. Timers run at most hourly, and Vault resets its count of failed logins sooner
+ * than that.
  */
 function refusalFolderFor({ env }: OpenHub, as: 'operator' | Job): string | undefined {
   return as === 'sync' || as === 'monitor' ? refusalFolderOf(env.all()) : undefined
@@ -186,9 +203,13 @@ function roleTokens(hub: OpenHub, role: HubRole, { endpoint, jwt }: ConnectOptio
   const { mount, tokenFile } = login
   if (jwt !== undefined) return guarded(hub, endpoint, issuedPlatformToken({ mount, role: name, jwt }, Date.now))
   if (!isReadable(tokenFile))
-    throw new CommandError('platform-token-missing', `${tokenFile} cannot be read here: ${name} logs in with it`, {
-      hint: whereAirflowIs(hub, login),
-    })
+    throw new CommandError(
+      'platform-token-missing',
+      `cannot read ${tokenFile}, the token that role ${name} logs in with`,
+      {
+        hint: whereAirflowIs(hub, login),
+      },
+    )
   return guarded(hub, endpoint, platformToken({ mount, role: name, tokenFile, now: Date.now }))
 }
 
@@ -214,7 +235,7 @@ function guarded(hub: OpenHub, endpoint: Endpoint, tokens: TokenProvider, check:
   return afterCheck(() => requireOwnServer(hub, endpoint, { acceptUnknown: true, ...check }), tokens)
 }
 
-/** Adds to a refused login where the credentials are stored, and how to replace them. */
+/** Adds a hint to a rejected login that says where the credentials are stored and how to replace them. */
 function fromFiles(
   hub: OpenHub,
   { folder }: CredentialFiles,
@@ -246,16 +267,16 @@ function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
   if (credentials === undefined) {
     throw new CommandError('operator-credentials-missing', `no operator credentials in ${files.folder}`, {
       hint: existsSync(hub.config.unsealKey(storeId))
-        ? '`plenum down`, then `plenum up` issues new ones; or give a token with VAULT_TOKEN'
-        : "this is somebody else's server: run `plenum login`",
+        ? 'run `plenum down`, then `plenum up` to issue new credentials, or set VAULT_TOKEN'
+        : 'this server belongs to another user: run `plenum login`',
     })
   }
-  return fromFiles(hub, files, appRoleTokens(credentials), '`plenum down`, then `plenum up` issues new ones')
+  return fromFiles(hub, files, appRoleTokens(credentials), 'run `plenum down`, then `plenum up` to issue new ones')
 }
 
 /**
- * Resolves one reference of this environment's `auth` and no others: what other environments refer to may not be
- * available here.
+ * Resolves a single reference in this environment's `auth`. Other references are not resolved, because those of other
+ * environments may be unavailable on this machine.
  */
 function credential(hub: OpenHub, field: string, reference: Reference): Sensitive<string> {
   try {
@@ -264,13 +285,13 @@ function credential(hub: OpenHub, field: string, reference: Reference): Sensitiv
     const [missing] = cause instanceof HubReferenceError ? cause.missing : []
     if (missing === undefined) throw cause
     const absent =
-      missing.kind === 'env' ? `${unsetVariable(missing.name)} is not set` : 'the file of this reference cannot be read'
+      missing.kind === 'env' ? `${unsetVariable(missing.name)} is not set` : 'cannot read the referenced file'
     const what = missing.reason ?? absent
     throw new CommandError(
       'environment-auth',
       `${shown(hub.hub.file)}: environments.${hub.environment}.vault.auth.${field}: ${what}`,
       {
-        hint: `${missing.kind === 'env' ? 'set it' : 'check its path and permissions'}, or log in as yourself with \`plenum login\``,
+        hint: `${missing.kind === 'env' ? 'set the variable' : "check the file's path and permissions"}, or log in as yourself with \`plenum login\``,
         cause,
       },
     )

@@ -1,6 +1,6 @@
 /**
- * Stores what the user has accepted, one file for each consent, in the user's configuration folder. Nothing inside a
- * repository counts as consent, because its author could have committed it.
+ * Stores the user's consents in the user's configuration folder, one file per consent. Nothing inside a repository
+ * counts as consent, because the repository's author could have committed it.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs'
@@ -17,7 +17,10 @@ export interface ConsentRecord extends Pick<ConsentRequest, 'folder' | 'target' 
 
 const VERSION = 1
 
-/** A record that is damaged or has another version is no consent, so the user is asked again. */
+/**
+ * Returns whether the user has accepted this request. A damaged record or one with another format version is ignored,
+ * so the user is asked again.
+ */
 export function isRecorded(config: ConfigFolder, request: ConsentRequest): boolean {
   return readRecord(fileOf(config, request)) !== undefined
 }
@@ -29,7 +32,7 @@ export function recordConsent(config: ConfigFolder, request: ConsentRequest, now
   writePrivateFile(fileOf(config, request), `${JSON.stringify({ version: VERSION, ...record }, undefined, 2)}\n`)
 }
 
-/** The records by the path of their file. */
+/** Returns all consent records, keyed by file path. */
 export function readConsents({ trusted }: ConfigFolder): Map<string, ConsentRecord> {
   const names = existsSync(trusted) ? readdirSync(trusted).filter((name) => name.endsWith('.json')) : []
   return new Map(
@@ -40,7 +43,7 @@ export function readConsents({ trusted }: ConfigFolder): Map<string, ConsentReco
   )
 }
 
-/** Follows symbolic links, if the path exists. */
+/** Returns the absolute path, with symbolic links resolved if the path exists. */
 export function realPath(path: string): string {
   return existsSync(path) ? realpathSync(path) : resolve(path)
 }

@@ -1,37 +1,40 @@
 /**
- * Consent to use a server or a command that a folder's files name. The files may be a stranger's, so Plenum asks before
- * it sends anything of the user's there. `endpointOf` checks it for Vault, and `features/import/database-consent.ts` for
- * Airflow's database.
+ * The user's consent to use a server or command that is specified in a folder's files. The files may come from an
+ * untrusted source, so Plenum asks before sending any of the user's data or credentials. `endpointOf` checks consent
+ * for Vault, and `features/import/database-consent.ts` checks it for Airflow's database.
  */
 
-/** Everything in it is chosen by the folder's files. If any part changes, the user is asked again. */
+/**
+ * What the user is asked to accept. The folder's files control every field, so the user is asked again if any field
+ * changes.
+ */
 export interface ConsentRequest {
   readonly folder: string
-  /** A server is connected to, a command is run, a named store is opened (store-location.ts). */
+  /** Whether Plenum will connect to a server, run a command, or open a named store (store-location.ts). */
   readonly kind: 'server' | 'command' | 'store'
-  /** Shown and stored, so it holds no secret: `Vault at https://vault.example.com`. */
+  /** For example `Vault at https://vault.example.com`. It is displayed and stored, so it must not contain a secret. */
   readonly target: string
-  /** The credentials that the server may get, by name: `the variable DEPLOY_TOKEN`. */
+  /** The names of the credentials that may be sent to the server, such as `the variable DEPLOY_TOKEN`. */
   readonly sends: readonly string[]
   /** Text that is part of the request but is not shown, such as a CA certificate. */
   readonly detail?: string | undefined
 }
 
 export interface Consent {
-  /** May ask the user, and may record the answer. */
+  /** Returns whether the request is accepted. May prompt the user and record the answer. */
   obtain(request: ConsentRequest): Promise<boolean>
-  /** True if a read-only command lacks consent. For work that can be left out: it never asks. */
+  /** Returns true if a read-only command lacks consent. Never prompts, so use it for work that can be skipped. */
   isWithheld(request: ConsentRequest): boolean
 }
 
 export interface ConsentOptions {
-  /** Default: the caller trusts the files. The command line always passes one. */
+  /** How to obtain consent. If omitted, the files are trusted. The command line always sets it. */
   readonly consent?: Consent | undefined
 }
 
-export const TRUST_HINT = 'if you trust this folder, run the command in a terminal and answer yes, or add --trust'
+export const TRUST_HINT = 'if you trust this folder, run the command in a terminal and answer yes, or pass --trust'
 
-/** `Vault at https://vault.example.com with your Vault token and the variable X` */
+/** Describes a request, for example `Vault at https://vault.example.com with your Vault token and the variable X`. */
 export function describeRequest({ target, sends }: Pick<ConsentRequest, 'target' | 'sends'>): string {
   return sends.length === 0 ? target : `${target} with ${new Intl.ListFormat('en').format(sends)}`
 }

@@ -1,8 +1,8 @@
 /**
  * Writes the folder that Airflow's containers mount, at the same path in every container and on every machine.
  *
- * Invariant: it is readable by any user, and is inside a private folder. So no other user of this machine reaches it,
- * while a container, whose mount begins below that folder, reads it whichever user it runs as.
+ * Invariant: the folder is world-readable but is inside a private parent folder. Other users of this machine cannot get
+ * past the parent, while a container mounts the folder directly and can read it as any user.
  */
 import { chmodSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,11 +15,11 @@ export const MOUNTED = {
   /** The path of the folder in a container. */
   target: '/run/plenum',
   kwargs: 'backend_kwargs.json',
-  /** The same as an env file, for an Airflow that cannot read them from a file. */
+  /** The backend kwargs as an env file, for Airflow versions that cannot read them from a file. */
   envFile: 'backend_kwargs.env',
 } as const
 
-/** The certificates that `options` name are copied into the folder. */
+/** Writes the backend kwargs to the folder and copies the certificates specified in `options` into it. */
 export function writeContainerFolder(folder: string, options: KwargsOptions): void {
   mkdirSync(folder, { recursive: true })
   chmodSync(folder, 0o755)
@@ -33,7 +33,7 @@ export function writeContainerFolder(folder: string, options: KwargsOptions): vo
   const kwargs = backendKwargs({ ...options, ...certificates }).reveal()
   write(MOUNTED.kwargs, kwargs)
   if (readsKwargsCommand(options.airflowVersion)) return
-  // Compose takes a single-quoted value as it is.
+  // Compose reads a single-quoted value literally.
   const line = JSON.stringify(JSON.parse(kwargs)).replaceAll("'", String.raw`\u0027`)
   write(MOUNTED.envFile, `AIRFLOW__SECRETS__BACKEND_KWARGS='${line}'\n`)
 }

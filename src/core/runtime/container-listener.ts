@@ -1,9 +1,9 @@
 /**
- * Lets containers reach the embedded server of an environment: through a second listener beside the one on loopback. It
- * uses TLS, because others on that network could read the traffic.
+ * Makes an environment's embedded server reachable from containers through a second listener, in addition to the one on
+ * loopback. It uses TLS, because other users of the container network could read the traffic.
  *
- * Invariant: its private key, and that of the authority that signed its certificate, are in no file. Both are made anew
- * at each start; the authority's certificate is written beside the credentials of those who read secrets.
+ * Invariant: the private keys of the listener and of its CA are never written to disk. Both are generated at each
+ * start, and the CA certificate is written next to the clients' credentials.
  */
 import { randomBytes } from 'node:crypto'
 import type { VaultTarget } from '../../hub/index.ts'
@@ -11,15 +11,15 @@ import type { ServerOptions } from '../../server/index.ts'
 import { canListen } from './ports.ts'
 
 /**
- * The name by which containers of Docker and Podman reach the machine that they run on. On Linux only if `extra_hosts`
+ * The hostname that Docker and Podman containers use to reach their host. On Linux it works only if `extra_hosts`
  * defines it.
  */
 export const HOST_OF_CONTAINERS = 'host.docker.internal'
 
 export interface ContainerEndpoint {
-  /** `https://host.docker.internal:8200` */
+  /** For example `https://host.docker.internal:8200`. */
   readonly address: string
-  /** The authority's certificate, in PEM. */
+  /** The CA certificate, in PEM format. */
   readonly authority: string
 }
 
@@ -30,12 +30,12 @@ export interface ContainerListener {
 
 /** The address of this machine on Docker's default bridge, on Linux. Docker Desktop forwards to loopback instead. */
 const BRIDGE = '172.17.0.1'
-/** How far the port for containers is above the server's own. */
+/** The port for containers is the server's own port plus this offset. */
 const PORT_OFFSET = 10
 
 /**
- * Where the server at `port` listens for containers. Without `listen`, the address is chosen on each machine, so that one
- * plenum.yaml serves Linux, macOS and CI.
+ * Returns the address on which the server at `port` listens for containers. If `listen` is not set, the address is
+ * chosen per machine, so that one plenum.yaml works on Linux, macOS and CI.
  */
 export async function containerAddress(target: VaultTarget, port: number): Promise<string | undefined> {
   if (target.kind !== 'embedded') return undefined
@@ -43,10 +43,10 @@ export async function containerAddress(target: VaultTarget, port: number): Promi
   return `${(await canListen(0, BRIDGE)) ? BRIDGE : '127.0.0.1'}:${port + PORT_OFFSET}`
 }
 
-/** `listen` is an address and port, such as `172.17.0.1:8200`. */
+/** Creates the TLS listener for containers. `listen` is an address and port, such as `172.17.0.1:8200`. */
 export async function listenForContainers(listen: string): Promise<ContainerListener> {
   const { hostname: host, port } = new URL(`tcp://${listen}`)
-  // Imported here because it takes a quarter of a second, which other servers need not wait for.
+  // Imported lazily because loading it takes 250 ms, and only servers with a container listener need it.
   const { issueDevPair } = await import('../../base/system/issue-certificate.ts')
   const { authority, certificate, key } = await issueDevPair({
     names: [HOST_OF_CONTAINERS, host],

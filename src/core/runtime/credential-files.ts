@@ -1,7 +1,6 @@
 /**
- * Reads and writes one role's credentials as files: `role_id` and `secret_id`, with mode 0600 in a folder with mode
- * 0700. Services read these files directly (the names are those of Vault Agent), so each holds its value and nothing
- * else.
+ * Reads and writes a role's credential files: `role_id` and `secret_id`, with mode 0600 in a folder with mode 0700. The
+ * names match those of Vault Agent. Services read the files directly, so each contains only its value.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,19 +12,19 @@ export interface CredentialFiles {
   readonly folder: string
   readonly roleId: string
   readonly secretId: string
-  /** Only for Airflow's roles: its settings, as environment variables. */
+  /** Airflow's settings as environment variables. Only for Airflow's roles. */
   readonly settings: string
-  /** Only for Airflow's roles: the whole backend_kwargs as JSON. */
+  /** The complete backend_kwargs as JSON. Only for Airflow's roles. */
   readonly kwargs: string
-  /** The same for an Airflow in a container. Only there if the embedded server listens for containers. */
+  /** The backend_kwargs for Airflow in a container. Exists only if the embedded server listens for containers. */
   readonly containerKwargs: string
-  /** Only with `containers: true`: the folder that Airflow's containers mount. */
+  /** The folder that Airflow's containers mount. Exists only with `containers: true`. */
   readonly mounted: string
-  /** Only after `plenum airflow config helm` or `patch`: the files of the role's Kubernetes Secret. */
+  /** The files of the role's Kubernetes Secret. Written by `plenum airflow config helm` or `patch`. */
   readonly pod: string
-  /** The authorities that vouch for Vault, in the single PEM file that Python needs. */
+  /** The CA certificates for verifying Vault, combined into the single PEM file that Python needs. */
   readonly authority: string
-  /** Airflow's client certificate with its key in one PEM file, if Vault asks for one. */
+  /** Airflow's client certificate and key in one PEM file, if Vault requires a client certificate. */
   readonly certificate: string
 }
 
@@ -49,7 +48,7 @@ export function credentialFiles(folder: string): CredentialFiles {
   }
 }
 
-/** `undefined` if one of the two files is missing or empty. */
+/** Reads a role's credentials. Returns undefined if either file is missing or empty. */
 export function readCredentials(files: CredentialFiles): Credentials | undefined {
   if (!existsSync(files.roleId) || !existsSync(files.secretId)) return undefined
   const roleId = readWithinLimit(files.roleId, MAX_RECORD_SIZE).toString().trim()
@@ -58,8 +57,8 @@ export function readCredentials(files: CredentialFiles): Credentials | undefined
 }
 
 /**
- * Writes `secret_id` first: a crash in between must not leave a new `role_id` without its `secret_id`, which would look
- * like credentials that do not work.
+ * Writes a role's credentials, `secret_id` first. Otherwise a crash could leave a new `role_id` without its
+ * `secret_id`, which would look like invalid credentials.
  */
 export function writeCredentials(files: CredentialFiles, { roleId, secretId }: Credentials): void {
   makePrivateFolder(files.folder)
@@ -67,5 +66,5 @@ export function writeCredentials(files: CredentialFiles, { roleId, secretId }: C
   writePrivateFile(files.roleId, roleId)
 }
 
-/** The key in a secret-id's metadata that marks it as issued by Plenum. Its value is `plenum`. */
+/** The metadata key that marks a secret ID as issued by Plenum. Its value is `plenum`. */
 export const ISSUED_BY = 'issued-by'

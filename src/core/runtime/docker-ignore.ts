@@ -1,16 +1,19 @@
-/** Decides how to keep `.plenum`, which has the store and all credentials, out of images. Pure. */
+/** Works out how to exclude `.plenum`, which contains the store and all credentials, from container images. Pure. */
 import { posix } from 'node:path'
 import { appendLine } from '../../base/text/edit.ts'
 
-/** The ignore files that must name `.plenum`, in a folder with these files. `isContext`: a build is known to use it. */
+/**
+ * Returns the ignore files that must list `.plenum`, given the paths in a folder. Set `isContext` if the folder is
+ * known to be a build context.
+ */
 export function ignoreFilesOf(paths: readonly string[], isContext = false): string[] {
   const dockerfiles = paths.filter((path) => /dockerfile|containerfile/i.test(posix.basename(path)))
   if (dockerfiles.length === 0 && !isContext && !paths.includes('.dockerignore')) return []
-  // `Dockerfile.dockerignore` replaces `.dockerignore`.
+  // A `Dockerfile.dockerignore` overrides `.dockerignore`, so it needs the line too.
   return ['.dockerignore', ...dockerfiles.filter((path) => path.endsWith('.dockerignore'))]
 }
 
-/** The text of an ignore file, with `.plenum` appended unless it is listed. */
+/** Returns the text of an ignore file with `.plenum` appended, unless it is already listed. */
 export function withRunFolderIgnored(text: string): string {
   return /^(?:\*\*\/|\/)?\.plenum\/?\s*$/m.test(text) ? text : appendLine(text, '.plenum')
 }

@@ -1,12 +1,12 @@
 /**
- * Runs the embedded server of a hub in this process: starts it, initialises its store the first time, unseals it and
- * turns on its audit log. For work that only reads, `lookInto` serves a copy of the store in memory instead.
+ * Runs a hub's embedded server in this process: starts it, initialises its store on first use, unseals it and enables
+ * its audit log. For read-only work, `lookInto` serves an in-memory copy of the store instead.
  *
  * Invariants:
- * - The unseal key is on disk before anything in the store depends on it, so that a crash leaves no store that nobody
- *   can open.
- * - A root token is never on disk. It is revoked as soon as the work that needs it has ended, and nothing is done with
- *   it before the audit log is on.
+ * - The unseal key is on disk before anything in the store depends on it, so a crash cannot leave a store without a
+ *   key.
+ * - A root token is never written to disk. It is revoked as soon as the work that needs it finishes, and it is not used
+ *   for anything else until the audit log is enabled.
  */
 import { basename } from 'node:path'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -38,17 +38,18 @@ import { withClient } from '../../vault/with-client.ts'
 
 export interface Embedded {
   readonly endpoint: Endpoint
-  /** Does this work with a root token, which is revoked afterwards, also if the work fails. */
+  /** Runs `work` with a root token, which is revoked afterwards even if `work` fails. */
   asRoot<T>(work: (client: VaultClient) => Promise<T>): Promise<T>
-  /** Opens the audit log again, after log rotation has moved the file. */
+  /** Reopens the audit log after log rotation has moved the file. */
   reopenAudit(): void
-  /** Lets requests under way finish, seals, closes the store. */
+  /** Waits for in-flight requests, then seals and closes the store. */
   close(): Promise<void>
 }
 
 /**
- * `listen` is the address for containers, if they may reach the server too.
- * @throws {ListenError | StoreError | KeyFileError} and leaves nothing running.
+ * Starts the embedded server. If `listen` is set, it also listens for containers on that address. On failure, nothing
+ * is left running.
+ * @throws {ListenError | StoreError | KeyFileError}
  */
 export async function startEmbedded(
   hub: OpenHub,
@@ -61,14 +62,14 @@ export async function startEmbedded(
   prepareHome(hub)
   keepStores(run.data, hub.stores)
   let firstToken: Sensitive<string> | undefined
-  const troubles = watchServerErrors(observer)
+  const serverErrors = watchServerErrors(observer)
   const containers = listen === undefined ? undefined : await listenForContainers(listen)
   const server = await startServer({
-    ...(await settingsOf(hub, run, troubles)),
+    ...(await settingsOf(hub, run, serverErrors)),
     storage: { kind: 'lmdb', folder: run.vault },
     port,
     listeners: containers === undefined ? [] : [containers.listener],
-    // Done before the server listens, so that nobody else can initialise a new store first.
+    // Runs before the server listens, so that no one else can initialise a new store first.
     beforeListen: async (core) => {
       if (!core.initialized) firstToken = await initialize(hub, core, observer)
       endSharing(run.data, environment)
@@ -83,7 +84,7 @@ export async function startEmbedded(
     return {
       endpoint: embeddedEndpoint(running),
       asRoot: rootOf(server, {
-        troubles,
+        serverErrors,
         auditLog: run.auditLog,
         async newToken() {
           const unused = firstToken
@@ -107,15 +108,15 @@ export async function startEmbedded(
 }
 
 /**
- * Serves an existing store on a free port, without `server.json`: other commands still see a stopped server. The caller
- * has the turn.
+ * Serves an existing store on a free port without writing `server.json`, so other commands still see a stopped server.
+ * The caller must hold the store's lock (`inTurn`).
  * @throws {StoreError | KeyFileError}
  */
 export async function startUnlisted(hub: OpenHub, observer: Observer): Promise<Unlisted> {
   const { run } = hub
-  const troubles = watchServerErrors(observer)
+  const serverErrors = watchServerErrors(observer)
   const server = await startServer({
-    ...(await settingsOf(hub, run, troubles)),
+    ...(await settingsOf(hub, run, serverErrors)),
     storage: { kind: 'lmdb', folder: run.vault },
     port: 0,
     async beforeListen(core) {
@@ -128,7 +129,7 @@ export async function startUnlisted(hub: OpenHub, observer: Observer): Promise<U
   return {
     address: server.address,
     storeId,
-    asRoot: rootOf(server, { troubles, auditLog: run.auditLog, newToken }),
+    asRoot: rootOf(server, { serverErrors, auditLog: run.auditLog, newToken }),
     close: () => server.close(),
   }
 }
@@ -139,8 +140,8 @@ export interface Unlisted extends Pick<Embedded, 'asRoot' | 'close'> {
 }
 
 /**
- * Serves a copy of the environment's store in memory, to this process alone: all changes are lost when it closes. If
- * there is a store on disk, its audit log gets the entries; nothing else is written anywhere.
+ * Serves an in-memory copy of the environment's store to this process only. All changes are discarded on close. Nothing
+ * is written to disk except audit log entries, if the store exists on disk.
  * @throws {StoreError | KeyFileError}
  */
 export async function lookInto(
@@ -155,8 +156,8 @@ export async function lookInto(
 }
 
 /**
- * A snapshot of the environment's store, also while its server runs. A copy in memory serves it to a token that is good
- * for that one request, so that no valid root token is in the snapshot.
+ * Returns a snapshot of the environment's store, even while its server is running. The snapshot is taken from an
+ * in-memory copy with a single-use token, so that it contains no valid root token.
  */
 export async function snapshotOfStore(hub: OpenHub, observer: Observer): Promise<Buffer> {
   const copy = await openInMemory(hub, { content: await readStored(hub.run.vault), audit: hub.run, observer, port: 0 })
@@ -177,27 +178,27 @@ function firstRun(hub: OpenHub): RunFolder {
   return runOf(hub, hub.stores.first)
 }
 
-/** The address that messages show for a server that does not listen. */
+/** The address shown in messages for a server that has no listener. */
 const NOWHERE = 'http://embedded'
 
 interface InMemoryOptions {
-  /** What a store on disk holds; empty where there is none. */
+  /** The contents of the store on disk. Empty if there is no store. */
   readonly content: Awaited<ReturnType<typeof readStored>>
-  /** The folder whose audit log gets the entries. */
+  /** The run folder whose audit log receives the entries. */
   readonly audit: RunFolder
   readonly observer: Observer
-  /** Default: it listens nowhere. */
+  /** The port to listen on. By default the server has no listener. */
   readonly port?: number
 }
 
 async function openInMemory(hub: OpenHub, { content, audit, observer, port }: InMemoryOptions) {
-  const troubles = watchServerErrors(observer)
-  /** The key of a store that was initialised here, in memory. Undefined if the content came from a store on disk. */
+  const serverErrors = watchServerErrors(observer)
+  /** The unseal key, if the store was initialised in memory. Undefined if the content came from a store on disk. */
   let ownKey: Buffer | undefined
   const useKey = <T>(storeId: string, use: (key: Buffer) => Promise<T>): Promise<T> =>
     ownKey === undefined ? withKey(hub, storeId, use) : use(ownKey)
   const server = await startServer({
-    ...(await settingsOf(hub, audit, troubles)),
+    ...(await settingsOf(hub, audit, serverErrors)),
     storage: { kind: 'memory', content },
     port,
     async beforeListen(core) {
@@ -209,7 +210,7 @@ async function openInMemory(hub: OpenHub, { content, audit, observer, port }: In
   return {
     endpoint: embeddedEndpoint({ address: NOWHERE, storeId: core.storeId }, server),
     asRoot: rootOf(server, {
-      troubles,
+      serverErrors,
       auditLog: ownKey === undefined ? audit.auditLog : undefined,
       newToken: () => useKey(core.storeId, (key) => core.generateRootToken(key)),
     }),
@@ -224,7 +225,8 @@ async function settingsOf(
   { home }: RunFolder,
   { report }: ServerErrors,
 ): Promise<Pick<ServerOptions, 'auditFolders' | 'userLockout' | 'userLockoutSettings' | 'report' | 'version'>> {
-  // A secret ID cannot be guessed, and a lockout would let a retired one lock out its successor.
+  // Disable lockout for AppRole: a secret ID cannot be guessed, and logins with a retired one would also lock out its
+  // replacement.
   const approle = { disabled: true, threshold: undefined, duration: undefined, counterReset: undefined }
   return {
     auditFolders: [home],
@@ -236,13 +238,13 @@ async function settingsOf(
 }
 
 interface RootOptions {
-  readonly troubles: ServerErrors
-  /** `undefined` if nothing has to be audited: a store that began empty, in memory. */
+  readonly serverErrors: ServerErrors
+  /** The path of the audit log. Undefined for an in-memory store that started empty, which needs no auditing. */
   readonly auditLog: string | undefined
   readonly newToken: () => Promise<string>
 }
 
-function rootOf(server: EmbeddedServer, { troubles, auditLog, newToken }: RootOptions): Embedded['asRoot'] {
+function rootOf(server: EmbeddedServer, { serverErrors, auditLog, newToken }: RootOptions): Embedded['asRoot'] {
   return async (work) => {
     try {
       return await withRootToken(openLocally(server, sensitive(await newToken())), async (client) => {
@@ -250,16 +252,16 @@ function rootOf(server: EmbeddedServer, { troubles, auditLog, newToken }: RootOp
         return work(client)
       })
     } catch (error) {
-      // The client only saw status 500. The error inside the server says more.
-      throw troubles.first ?? error
+      // The client only saw status 500, so prefer the more detailed error from inside the server.
+      throw serverErrors.first ?? error
     }
   }
 }
 
 /**
- * Initialises the store and returns its first root token. An environment that shared the store of another one begins
- * with a copy of it. The copy is written in the same commit that initialises the store, so that after a crash there is
- * everything or nothing.
+ * Initialises the store and returns its first root token. An environment that used to share another environment's store
+ * starts with a copy of it. The copy is written in the commit that initialises the store, so a crash cannot leave a
+ * partial copy.
  */
 async function initialize(hub: OpenHub, core: Core, observer: Observer): Promise<Sensitive<string>> {
   const content = sharesFirst(hub) ? await readStored(firstRun(hub).vault) : []
@@ -288,7 +290,7 @@ async function unseal(hub: OpenHub, core: Core, key: Buffer): Promise<void> {
     if (!(cause instanceof Error && 'code' in cause && cause.code === 'invalid-request')) throw cause
     throw new KeyFileError(
       'key-file-wrong-store',
-      `${hub.config.unsealKey(core.storeId)} does not open this store: put back the one that was written for it`,
+      `the key in ${hub.config.unsealKey(core.storeId)} does not unseal this store: restore the store's original key file`,
       { cause },
     )
   }
@@ -304,8 +306,8 @@ async function withKey<T>(hub: OpenHub, storeId: string, use: (key: Buffer) => P
 }
 
 /**
- * How many requests a client in this process may have under way. Many, because writes that wait for the disk at the
- * same time share one wait, and no network limits them here.
+ * The maximum number of concurrent requests for an in-process client. It is high because concurrent writes share one
+ * disk sync and no network is involved.
  */
 const AT_ONCE = 128
 
@@ -320,7 +322,7 @@ async function withRootToken<T>(client: VaultClient, work: (client: VaultClient)
     await revokeSelf(client)
     return result
   } catch (error) {
-    // The first error is the one to report. The token is revoked all the same, if the server still answers.
+    // Still try to revoke the token, but ignore a failure so that the original error is reported.
     await Promise.allSettled([revokeSelf(client)])
     throw error
   } finally {
@@ -330,12 +332,16 @@ async function withRootToken<T>(client: VaultClient, work: (client: VaultClient)
 
 const AUDIT_DEVICE = 'file/'
 
-/** `file` is relative to the server's audit folder, because the hub's folder may be moved or copied. */
+/**
+ * Enables the file audit device unless it is already enabled. `file` is relative to the server's audit folder, because
+ * the hub's folder may be moved or copied.
+ */
 async function enableAudit(client: VaultClient, file: string): Promise<void> {
   const { body } = await client.request('GET', 'sys/audit')
   const devices = typeof body === 'object' && body !== null && 'data' in body ? body['data'] : null
   if (typeof devices === 'object' && devices !== null && AUDIT_DEVICE in devices) return
-  // The answer to `plenum list` would add more than 1 KB for each entry. The log still says who listed which folder.
+  // Omit list responses, because `plenum list` would add more than 1 KB per entry. The log still shows who listed which
+  // folder.
   await client.request('POST', 'sys/audit/file', {
     body: { type: 'file', options: { file_path: file, elide_list_responses: 'true' } },
   })

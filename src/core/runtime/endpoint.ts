@@ -1,6 +1,6 @@
 /**
- * Finds the Vault of an environment: the address in VAULT_ADDR, else that of the running embedded server, else the one
- * in plenum.yaml. `connect.ts` logs in there.
+ * Finds the Vault of an environment. In order of precedence, the address comes from VAULT_ADDR, the running embedded
+ * server, or plenum.yaml. `connect.ts` handles the login.
  *
  * Invariant: `endpointOf` returns an address from the hub's files only with the user's consent (consent.ts).
  */
@@ -29,47 +29,51 @@ import type { RunningServer } from './server-file.ts'
 import { requireStoreConsent } from './store-location.ts'
 import { requireVaultConsent, vaultRequest } from './vault-consent.ts'
 
-/** The operator of an embedded store may do what plenum.yaml needed when it was last started. */
+/**
+ * The hint for a denied request on the embedded server. The operator's permissions reflect plenum.yaml as of the last
+ * server start.
+ */
 const EMBEDDED_DENIED =
-  'the embedded server needs no token: unset VAULT_TOKEN, or use one whose policies allow it\n`plenum down`, then `plenum up` renews what the operator may do'
+  "the embedded server needs no token: unset VAULT_TOKEN, or use a token whose policies allow this request\nto refresh the operator's permissions, run `plenum down`, then `plenum up`"
 
 const JOB_TLS =
-  "this CronJob has its own copy of Vault's CA and address: if they changed, run its command with `--schedule kubernetes` again and apply its manifests, or update the claim plenum-hub"
+  "this CronJob has its own copy of Vault's CA and address: if either changed, run the job's command again with `--schedule kubernetes` and apply the manifests, or update the volume claim plenum-hub"
 
-/** How to reach a Vault, without a token. */
+/** The address and connection settings of a Vault. Contains no token. */
 export interface Endpoint {
   readonly kind: 'embedded' | 'remote'
   readonly address: string
   /**
-   * The address for Airflow, if it differs: `airflow_address`, or the usual address of an embedded server that runs
-   * only during this command.
+   * The address for Airflow, if it differs from `address`: either `airflow_address`, or the regular address of an
+   * embedded server that is running only for this command.
    */
   readonly airflowAddress?: string | undefined
-  /** Where the address comes from: `plenum.yaml`, `VAULT_ADDR`, `plenum up`. */
+  /** The source of the address: `plenum.yaml`, `VAULT_ADDR` or `plenum up`. */
   readonly source: string
   /** Identifies the embedded store. Undefined for any other Vault. */
   readonly storeId: string | undefined
-  /** Where containers reach the embedded server, if it listens for them. */
+  /** The embedded server's endpoint for containers, if it listens for them. */
   readonly containers?: ContainerEndpoint | undefined
   readonly namespace: string | undefined
-  /** Absolute path of a PEM file, for Airflow's settings. */
+  /** The absolute path of the CA certificate (PEM), for Airflow's settings. */
   readonly caCertFile: string | undefined
   readonly connection: Omit<VaultClientOptions, 'tokens' | 'pace'> & { readonly pace: Pace }
 }
 
-/** The address if neither VAULT_ADDR nor plenum.yaml has one. */
+/** The address used if neither VAULT_ADDR nor plenum.yaml specifies one. */
 export const DEFAULT_ADDRESS = 'http://127.0.0.1:8200'
 
-/** @throws {CommandError} if the embedded server does not run, or the user does not accept the address. */
+/** @throws {CommandError} if the embedded server is not running, or the user does not accept the address. */
 export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.all()): Promise<Endpoint> {
   const endpoint = await locateVault(hub, env)
   const { address, storeId, source, connection } = endpoint
   const { otherAddresses = [] } = connection
-  // Only the user's own embedded server has its key in the user's configuration folder.
+  // If the unseal key is in the user's configuration folder, this is the user's own embedded server and needs no
+  // consent.
   if (storeId !== undefined && existsSync(hub.config.unsealKey(storeId))) return endpoint
   const request = vaultRequest(hub, [address, ...otherAddresses])
   if (source === 'VAULT_ADDR') {
-    // The user chose this address, but not the other nodes, which get the token if the first one fails.
+    // The user chose this address but not the other nodes, which would receive the token on failover.
     if (otherAddresses.length === 0 || readSession(hub, endpoint) !== undefined) return endpoint
     if (hub.consent?.isWithheld(request) === true)
       return { ...endpoint, connection: { ...connection, otherAddresses: [] } }
@@ -78,11 +82,14 @@ export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.
   return endpoint
 }
 
-/** Like `endpointOf`, without consent: for callers that send none of the user's stored credentials. @throws {CommandError} */
+/**
+ * Like `endpointOf`, but skips the consent check. Only for callers that send none of the user's stored credentials.
+ * @throws {CommandError}
+ */
 export async function locateVault(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.all()): Promise<Endpoint> {
   const vault = readVaultEnvironment(env)
   const { target } = hub
-  // An address in plenum.yaml was checked when the file was read.
+  // An address from plenum.yaml was already validated when the file was read.
   if (vault.address !== undefined) requireUrl(vault.address, 'VAULT_ADDR')
   if (target.kind === 'embedded' && vault.address === undefined) {
     const running = hub.borrowed ?? (await findRunning(hub.run))
@@ -125,7 +132,10 @@ export async function locateVault(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env
   }
 }
 
-/** False if VAULT_ADDR is an address that plenum.yaml does not name. It may still be the same Vault: see own-server.ts. */
+/**
+ * Returns false if VAULT_ADDR is an address that plenum.yaml does not list. It may still be the same Vault: see
+ * own-server.ts.
+ */
 export function isDeclared({ target }: Pick<OpenHub, 'target'>, { kind, address }: Endpoint): boolean {
   if (target.kind === 'embedded') return kind === 'embedded'
   return [target.address, target.airflowAddress, ...target.otherAddresses].includes(address)
@@ -139,8 +149,8 @@ type RemoteTarget = Extract<VaultTarget, { kind: 'remote' }>
 type Addresses = Pick<RemoteTarget, 'address'> & Partial<Pick<RemoteTarget, 'otherAddresses' | 'airflowAddress'>>
 
 /**
- * `given` is VAULT_ADDR, and counts before the declared `address`. If plenum.yaml does not name it at all, it leads to
- * another Vault, to which the declared nodes do not belong.
+ * Returns the addresses to use. `given` is VAULT_ADDR and takes precedence over the declared `address`. If plenum.yaml
+ * does not list it, it is treated as a different Vault and the declared nodes are not used.
  */
 export function addressesOf(given: string | undefined, declared: RemoteTarget | undefined): Addresses {
   if (given === undefined || declared === undefined) return declared ?? { address: given ?? DEFAULT_ADDRESS }
@@ -152,9 +162,9 @@ export function addressesOf(given: string | undefined, declared: RemoteTarget | 
 }
 
 /**
- * How to reach a server of which only the address was given. The `VAULT_*` variables have the rest, such as
- * certificates.
- * @throws {CommandError} if the address is no http or https URL
+ * Returns the endpoint for an explicit address. Other settings, such as certificates, come from the `VAULT_*`
+ * variables.
+ * @throws {CommandError} if the address is not an http or https URL
  */
 export async function endpointAt(address: string, source: string, env: NodeJS.ProcessEnv): Promise<Endpoint> {
   const vault = readVaultEnvironment(env)
@@ -164,7 +174,10 @@ export async function endpointAt(address: string, source: string, env: NodeJS.Pr
   return { kind: 'remote', address, source, storeId: undefined, namespace, caCertFile, connection }
 }
 
-/** `local` is a server in this process, which gets its requests without a connection. */
+/**
+ * Returns the endpoint of an embedded server. Pass `local` to send requests directly to a server in this process,
+ * without a network connection.
+ */
 export function embeddedEndpoint(
   { address, storeId, containers }: Pick<RunningServer, 'address' | 'storeId' | 'containers'>,
   local?: LocalServer,
@@ -177,7 +190,8 @@ export function embeddedEndpoint(
     containers,
     namespace: undefined,
     caCertFile: undefined,
-    // No retries: there is no network in between that could recover, so they would only delay the error.
+    // No retries: the server is local, so there are no transient network errors and retries would only delay the
+    // failure.
     connection: { address, local, maxRetries: 0, pace: newPace() },
   }
 }
@@ -195,8 +209,8 @@ function sharedSettings(vault: VaultEnvironment, addressFrom: string): Omit<Endp
 
 function requireUrl(address: string, source: string): void {
   if (/^https?:\/\/./.test(address)) return
-  throw new CommandError('vault-setting', `${source} is no http or https URL`, {
-    hint: 'for example https://vault.example.com:8200; without VAULT_ADDR the environment in plenum.yaml decides',
+  throw new CommandError('vault-setting', `${source} is not a valid http or https URL`, {
+    hint: 'use an address such as https://vault.example.com:8200; if VAULT_ADDR is not set, the address comes from plenum.yaml',
   })
 }
 
@@ -204,6 +218,6 @@ export function notRunning(hub: OpenHub): CommandError {
   const { name } = hub.hub
   const whose = hub.environment === hub.stores.first ? name : `${name} for ${hub.environment}`
   return new CommandError('embedded-not-running', `the embedded server of ${whose} is not running`, {
-    hint: `\`${callFor('up', hub)}\` starts it (in another terminal, or with --detach)`,
+    hint: `start it with \`${callFor('up', hub)}\` (in another terminal, or with --detach)`,
   })
 }

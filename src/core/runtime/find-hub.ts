@@ -1,4 +1,4 @@
-/** Finds plenum.yaml without loading what parses it. */
+/** Finds plenum.yaml without loading the parser. */
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -6,14 +6,15 @@ import { CommandError } from '../../base/findings/failure.ts'
 export const HUB_FILE = 'plenum.yaml'
 
 export interface FoundHub {
-  /** Absolute. */
+  /** The absolute path of the hub's folder. */
   readonly folder: string
   readonly file: string
 }
 
 /**
- * `--hub` names the folder (or the file itself). Without it, the nearest plenum.yaml in this folder or above it counts.
- * @throws {CommandError} if there is none.
+ * Finds the hub. `given` is the value of `--hub`: a folder or the file itself. Without it, uses the nearest plenum.yaml
+ * in `from` or a parent folder.
+ * @throws {CommandError} if no plenum.yaml is found.
  */
 export function findHub(given: string | undefined, from: string = process.cwd()): FoundHub {
   if (given !== undefined) return givenHub(resolve(from, given))
@@ -22,7 +23,7 @@ export function findHub(given: string | undefined, from: string = process.cwd())
   return found
 }
 
-/** The nearest plenum.yaml in this folder or above it. */
+/** Returns the nearest plenum.yaml in `from` or a parent folder. */
 export function nearestHub(from: string = process.cwd()): FoundHub | undefined {
   for (let folder = resolve(from); ; folder = dirname(folder)) {
     const file = join(folder, HUB_FILE)
@@ -31,24 +32,24 @@ export function nearestHub(from: string = process.cwd()): FoundHub | undefined {
   }
 }
 
-/** The message for the case that there is none. */
+/** Returns the error message for when no plenum.yaml is found. */
 export function noneFrom(from: string = process.cwd()): string {
-  return `no ${HUB_FILE} in ${resolve(from)} or any folder above it`
+  return `no ${HUB_FILE} found in ${resolve(from)} or any parent folder`
 }
 
 function givenHub(path: string): FoundHub {
   if (existsSync(path) && statSync(path).isFile()) {
-    if (basename(path) !== HUB_FILE) throw noHub(`${path} is not a ${HUB_FILE}`)
+    if (basename(path) !== HUB_FILE) throw noHub(`${path} is not a ${HUB_FILE} file`)
     return { folder: dirname(path), file: path }
   }
   const file = join(path, HUB_FILE)
-  if (!existsSync(path)) throw noHub(`there is no folder ${path}`)
+  if (!existsSync(path)) throw noHub(`folder ${path} not found`)
   if (!existsSync(file)) throw noHub(`no ${HUB_FILE} in ${path}`)
   return { folder: path, file }
 }
 
 function noHub(message: string): CommandError {
   return new CommandError('hub-not-found', message, {
-    hint: 'run `plenum init` to create a hub, or `plenum adopt` in an existing Airflow project\nif you have a hub, go to its folder or pass --hub DIR',
+    hint: 'run `plenum init` to create a hub, or `plenum adopt` in an existing Airflow project\nif you already have a hub, change to its folder or pass --hub DIR',
   })
 }

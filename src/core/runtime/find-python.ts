@@ -1,6 +1,6 @@
 /**
- * Finds the Python behind a command, and asks it which Airflow it has. Only the user's PATH and active virtualenv count,
- * so a virtualenv that merely is in a repository is never run.
+ * Finds the Python interpreter behind a command and detects its Airflow version. Only the user's PATH and active
+ * virtualenv are searched, so a virtualenv is never run just because it is in a repository.
  */
 import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync } from 'node:fs'
 import { basename, delimiter, dirname, isAbsolute, join } from 'node:path'
@@ -19,18 +19,23 @@ export interface InstalledAirflow {
 }
 
 const PYTHON = /^python(?:\d[\d.]*t?)?$/
-/** Linux reads no more of a script's first line. */
+/** The maximum length of a shebang line on Linux. */
 const MAX_SHEBANG = 256
 const PROBE_TIMEOUT_MS = 30_000
 
-/** The interpreter of the `airflow` on PATH, else that of the active virtualenv or conda environment. */
+/**
+ * Returns the interpreter of the `airflow` command on PATH, falling back to the active virtualenv or conda environment.
+ */
 export function findAirflowPython(env: NodeJS.ProcessEnv): string | undefined {
   const prefixes = [env['VIRTUAL_ENV'], env['CONDA_PREFIX']].filter((prefix) => prefix !== undefined)
   const active = prefixes.filter((prefix) => isAbsolute(prefix)).map((prefix) => join(prefix, 'bin', 'python'))
   return pythonOf('airflow', env) ?? active.find(isExecutable)
 }
 
-/** Undefined if `program` is neither Python nor one of its scripts, such as `make` or `uv`. */
+/**
+ * Returns the interpreter that runs `program`. Returns undefined for programs that are neither Python nor a Python
+ * script, such as `make` or `uv`.
+ */
 export function pythonOf(program: string, env: NodeJS.ProcessEnv): string | undefined {
   const path = findProgram(program, env)
   if (path === undefined || PYTHON.test(basename(path))) return path
@@ -38,11 +43,15 @@ export function pythonOf(program: string, env: NodeJS.ProcessEnv): string | unde
   if (interpreter === undefined) return undefined
   const named = basename(interpreter) === 'env' ? argument : interpreter
   if (PYTHON.test(basename(named))) return findProgram(named, env)
-  // pyenv's shims are shell scripts beside their Python, and so is what pip writes if the path is long or has a space.
+  // `airflow` can be a shell script next to its interpreter: pyenv's shims are, and pip writes one if the path is long
+  // or contains a space.
   return basename(path) === 'airflow' ? [join(dirname(realpathSync(path)), 'python')].find(isExecutable) : undefined
 }
 
-/** Reads the packages' metadata and imports none of them. The current folder may have a module of any name. */
+/**
+ * A Python script that reads the packages' versions without importing them. It removes the current folder from
+ * `sys.path`, because a file there could shadow any module.
+ */
 const PROBE = `
 import sys
 sys.path[:] = [path for path in sys.path if path]
@@ -57,7 +66,7 @@ airflow = version("apache-airflow") or version("apache-airflow-core")
 print("\\n" + json.dumps({"airflow": airflow, "provider": version("${PROVIDER_PACKAGE}")}))
 `
 
-/** Undefined if the interpreter does not run or does not answer. */
+/** Returns the installed Airflow and provider versions, or undefined if the interpreter fails or returns no result. */
 export async function probeAirflow(
   python: string,
   env: NodeJS.ProcessEnv,
@@ -75,7 +84,10 @@ export interface FoundAirflow extends InstalledAirflow {
   readonly airflow: string
 }
 
-/** The user's Airflow, for a command that examines `folder`. Runs nothing that its repository contains or names. */
+/**
+ * Finds the user's Airflow installation for a command that examines `folder`. Never runs anything that the folder's
+ * repository contains or refers to.
+ */
 export async function findAirflow(
   folder: string,
   env: NodeJS.ProcessEnv,
@@ -100,22 +112,27 @@ function listedBeside(python: string): InstalledAirflow {
   return { airflow: version('apache-airflow') ?? version('apache-airflow-core'), provider: version(PROVIDER_PACKAGE) }
 }
 
-/** Without Airflow's variables, except the providers' options, and without import paths into the repository. */
+/**
+ * Returns the environment for running Python. Removes Airflow's variables (except provider options) and any import
+ * paths inside the repository.
+ */
 export function pythonEnv(env: NodeJS.ProcessEnv, hubFolder: string): NodeJS.ProcessEnv {
   const paths = (env['PYTHONPATH'] ?? '').split(delimiter)
   return {
     ...Object.fromEntries(Object.entries(env).filter(([name]) => !/^_?AIRFLOW_(?!_PROVIDERS[._])/.test(name))),
     PYTHONPATH: paths.filter((path) => isAbsolute(path) && !isInRepository(hubFolder, path)).join(delimiter),
     PYTHONSAFEPATH: '1',
-    // Otherwise macOS ends a forked process that uses the system's proxy settings.
+    // Without this, macOS kills a forked process that uses the system's proxy settings.
     OBJC_DISABLE_INITIALIZE_FORK_SAFETY: 'YES',
   }
 }
 
-/** Whether the path is in the hub's git repository, or in its folder if there is none. */
+/**
+ * Returns whether the path is inside the hub's git repository, or inside the hub's folder if there is no repository.
+ */
 export function isInRepository(hubFolder: string, path: string): boolean {
   const root = repositoryOf(realPath(hubFolder)) ?? realPath(hubFolder)
-  // A virtualenv's interpreter is a link to the system's, so its folder counts too.
+  // A virtualenv's interpreter is a symlink to the system Python, so also check the folder that contains the link.
   return [path, realPath(path), realPath(dirname(path))].some((one) => isInside(root, one))
 }
 

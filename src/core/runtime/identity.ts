@@ -1,4 +1,7 @@
-/** Tells who a login is. Everything but its source comes from Vault, so an expired or revoked login is an error. */
+/**
+ * Identifies who is logged in. All details except the login source come from Vault, so an expired or revoked login is
+ * an error.
+ */
 import { visible } from '../../base/sensitive/index.ts'
 import { ADMINISTRATORS, type Grant, grantPolicy, grantsOf, type Hub, namePrefix } from '../../hub/index.ts'
 import { lookupSelf, type TokenInfo, type VaultClient } from '../../vault/index.ts'
@@ -10,10 +13,10 @@ export interface Identity {
   readonly kind: 'person' | 'role' | 'token'
   /** A username, a role without the hub's prefix, or a token's display name. */
   readonly name: string
-  /** How Vault authenticated it. */
+  /** The auth method that was used to log in. */
   readonly method: 'password' | 'oidc' | 'approle' | 'jwt' | 'token'
   readonly source: LoginSource
-  /** The roles that `plenum people` gave it. */
+  /** The roles granted through `plenum people`. */
   readonly grants: readonly Grant[]
   /** Access to the whole hub that does not come from `plenum people`. */
   readonly privilege: 'root' | 'administrator' | 'operator' | undefined
@@ -23,7 +26,10 @@ export interface Identity {
   readonly renewable: boolean
 }
 
-/** `client` is that of `connect(hub, { as: 'operator', endpoint })`. @throws {CommandError | VaultError} */
+/**
+ * Looks up the current login. `client` must come from `connect(hub, { as: 'operator', endpoint })`.
+ * @throws {CommandError | VaultError}
+ */
 export async function identify(
   hub: OpenHub,
   endpoint: Endpoint,
@@ -57,9 +63,9 @@ export function holderOf(
 ): Pick<Identity, 'kind' | 'name' | 'method'> {
   const { username, role_name: appRole, role } = metadata
   const oidcMount = /^auth\/(.+)\/oidc\/callback$/.exec(path)?.[1]
-  // Vault puts the mount before the user's claim.
+  // Vault prefixes the user's claim with the mount name, so strip it.
   if (oidcMount !== undefined) return { kind: 'person', name: displayName.slice(oidcMount.length + 1), method: 'oidc' }
-  // Whoever creates a token chooses its metadata.
+  // Do not trust the metadata of a token that was created directly, because its creator can set any values.
   if (!path.startsWith('auth/token/')) {
     if (username !== undefined) return { kind: 'person', name: username.toLowerCase(), method: 'password' }
     const name = (appRole ?? role)?.replace(namePrefix(hub), '')
@@ -76,12 +82,12 @@ export const SOURCES: Readonly<Record<LoginSource, string>> = {
   'token-file': '~/.vault-token',
 }
 
-/** `ada`, `the operator role`, `the token "root"` */
+/** Describes who is logged in, for example `ada`, `the operator role` or `the token "root"`. */
 export function describeHolder({ kind, name }: Identity): string {
   return visible({ person: name, role: `the ${name} role`, token: `the token ${JSON.stringify(name)}` }[kind])
 }
 
-/** `ada (from plenum login)` */
+/** Describes a login and its source, for example `ada (from plenum login)`. */
 export function describeIdentity(identity: Identity): string {
   return `${describeHolder(identity)} (from ${SOURCES[identity.source]})`
 }

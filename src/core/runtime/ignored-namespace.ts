@@ -1,9 +1,9 @@
 /**
- * Guards against a server that ignores the namespace: HashiCorp Vault's community edition serves the root namespace,
- * whichever one a request names.
+ * Guards against a server that ignores the namespace. HashiCorp Vault's community edition always serves the root
+ * namespace, regardless of the namespace in the request.
  *
- * Invariant: no hub is set up there, and no environment shares its entries with another by that mistake. A hub that is
- * there already keeps working, with a warning.
+ * Invariant: no new hub is set up on such a server, and two environments never end up sharing entries because of it. An
+ * existing hub keeps working, with a warning.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -17,13 +17,20 @@ import type { OpenHub } from './open-hub.ts'
 
 const CODE = 'vault-namespace-ignored'
 
-/** The namespace that the server really uses, and so names in its audit log. Undefined for the root. @throws {VaultError} */
+/**
+ * Returns the namespace that the server actually uses and records in its audit log, or undefined for the root
+ * namespace.
+ * @throws {VaultError}
+ */
 export async function servedNamespace(endpoint: Endpoint): Promise<string | undefined> {
   if (isRoot(endpoint.namespace)) return undefined
   return (await withClient(openClient(endpoint, noToken), ignoresNamespaces)) ? undefined : endpoint.namespace
 }
 
-/** Sends no request unless a namespace is set. @throws {CommandError | VaultError} */
+/**
+ * Throws or warns if the server ignores the configured namespace. Sends no request unless a namespace is set.
+ * @throws {CommandError | VaultError}
+ */
 export async function checkNamespace(
   hub: OpenHub,
   endpoint: Endpoint,
@@ -39,7 +46,7 @@ export async function checkNamespace(
   const twin = twinOf(hub)
   if (twin !== undefined)
     throw new CommandError(CODE, `${ignored}: ${hub.environment} and ${twin} would overwrite each other's entries`, {
-      hint: 'give each environment a Vault of its own, or use a server that has namespaces',
+      hint: 'use a separate Vault for each environment, or a server that supports namespaces',
     })
   if (!(await isSetUp(hub, client)))
     throw new CommandError(CODE, `${ignored}; nothing was written`, { hint: `to use the root namespace, ${remove}` })
@@ -50,7 +57,7 @@ function isRoot(namespace = ''): boolean {
   return /^\/?(?:root\/?)?$/.test(namespace)
 }
 
-/** Another environment that only its namespace separates from this one. */
+/** Returns another environment that uses the same Vault and differs from this one only by namespace. */
 function twinOf({ hub, target }: OpenHub): string | undefined {
   if (target.kind !== 'remote' || isRoot(target.namespace)) return undefined
   const addresses = [target.address, ...target.otherAddresses]
@@ -62,7 +69,10 @@ function twinOf({ hub, target }: OpenHub): string | undefined {
   )?.[0]
 }
 
-/** A token that may see neither the hub's catalogs nor its policies cannot set a hub up, so it is not refused. */
+/**
+ * Returns whether the hub already exists in Vault. Also returns true if the token can read neither the hub's catalogs
+ * nor its policies, because such a token cannot set up a hub anyway.
+ */
 async function isSetUp({ hub, target }: OpenHub, client: VaultClient): Promise<boolean> {
   const hasCatalog = await exists(async () => (await listSecrets(client, hub.vault.mount, catalogFolder(hub.name)))[0])
   if (hasCatalog === true) return true
@@ -70,7 +80,7 @@ async function isSetUp({ hub, target }: OpenHub, client: VaultClient): Promise<b
   return (await exists(() => readPolicy(client, name))) ?? hasCatalog ?? true
 }
 
-/** Undefined if the token may not look. */
+/** Returns whether `read` finds something, or undefined if permission is denied. */
 async function exists(read: () => Promise<unknown>): Promise<boolean | undefined> {
   try {
     return (await read()) !== undefined

@@ -1,7 +1,7 @@
 /**
- * `issued.json` in a role's folder: which Vault issued its secret ID, when that expires, and which ones it has replaced.
- * Vault cannot tell the replaced ones from those of another machine, and the expiry lets a command warn without a token.
- * It holds no secret.
+ * Reads and writes `issued.json` in a role's folder, which records the Vault that issued the secret ID, its expiry, and
+ * the secret IDs that it replaced. Vault cannot distinguish replaced secret IDs from those of another machine, and the
+ * stored expiry lets a command warn without a token. The file contains no secrets.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,9 +12,9 @@ import { shown } from './open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
-/** Times are Unix ms, and absent for what never ends. */
+/** The contents of `issued.json`. `expiresAt` is in Unix ms, and is absent if the secret ID never expires. */
 export interface IssueRecord {
-  /** Absent for the embedded server, and in the folders of older releases. */
+  /** The ID of the issuing cluster. Absent for the embedded server and in folders written by older releases. */
   readonly clusterId?: string | undefined
   readonly expiresAt?: number | undefined
   readonly replaced: readonly { readonly accessor: string; readonly expiresAt?: number | undefined }[]
@@ -38,14 +38,18 @@ export function readRecord(files: CredentialFiles): IssueRecord {
   try {
     return STORED.parse(JSON.parse(text))
   } catch (cause) {
-    throw new CommandError('credentials-record', `${shown(file)} is damaged, or of a newer Plenum`, {
-      hint: 'delete it; the secret-ids that it names as replaced then count as issued elsewhere',
-      cause,
-    })
+    throw new CommandError(
+      'credentials-record',
+      `${shown(file)} is damaged or was written by a newer version of Plenum`,
+      {
+        hint: 'delete the file; the replaced secret IDs that it lists are then treated as issued on another machine',
+        cause,
+      },
+    )
   }
 }
 
-/** A record with nothing to say has no file. */
+/** Updates the record, and deletes the file if the record becomes empty. */
 export function changeRecord(files: CredentialFiles, change: (before: IssueRecord) => Partial<IssueRecord>): void {
   const before = readRecord(files)
   const { clusterId, expiresAt, replaced } = { ...before, ...change(before) }

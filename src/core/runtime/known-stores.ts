@@ -1,6 +1,7 @@
 /**
- * Records in the user's configuration folder which embedded stores a hub has, so that a missing one is noticed. There
- * is a record for each hub folder, and one for each named store, which several folders may share. It holds no secret.
+ * Records a hub's embedded stores in the user's configuration folder, so that Plenum can detect a missing store. There
+ * is one record per hub folder and one per named store, which several folders may share. The records contain no
+ * secrets.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
@@ -13,9 +14,9 @@ import type { ConfigFolder } from './config-folder.ts'
 import { realPath } from './consent-records.ts'
 
 export interface KnownStores {
-  /** The name of the hub. Another hub in the same folder has lost nothing. */
+  /** The name of the hub, so that a different hub in the same folder is not reported as having lost its store. */
   readonly hub: string
-  /** The folder of its stores. */
+  /** The folder that contains the hub's stores. */
   readonly folder: string
   /** The ID of each environment's store. */
   readonly stores: Readonly<Record<string, string>>
@@ -31,14 +32,17 @@ const STORED = z.object({
   stores: z.record(z.string(), z.string()),
 })
 
-/** A record that is damaged or has another version counts as none. The next start replaces it. */
+/**
+ * Reads a record. Returns undefined if it is missing, damaged or has another format version. The next server start
+ * replaces such a record.
+ */
 export function readKnownStores(config: ConfigFolder, key: RecordKey): KnownStores | undefined {
   const file = fileOf(config, key)
   if (!existsSync(file)) return undefined
   return STORED.safeParse(parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString())).data
 }
 
-/** Undefined removes the record. @throws {CommandError} */
+/** Writes the record, or deletes it if `known` is undefined. @throws {CommandError} */
 export function writeKnownStores(config: ConfigFolder, key: RecordKey, known: KnownStores | undefined): void {
   if (known === undefined) return rmSync(fileOf(config, key), { force: true })
   const { hub, folder, stores } = known

@@ -1,8 +1,8 @@
 /**
- * Reports an embedded store that this machine had and no longer finds, before an empty one takes its place.
+ * Reports an embedded store that used to exist on this machine and is now missing, before an empty store replaces it.
  *
- * It is an error if the store still exists somewhere else, or if a named store held values that no file has. Otherwise
- * it is a warning, because scripts delete `.plenum` to start over.
+ * This is an error if the store still exists elsewhere, or if it was a named store with values that are not in any
+ * file. Otherwise it is a warning, because scripts delete `.plenum` to start over.
  */
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { isSameJson } from '../../base/sensitive/index.ts'
@@ -19,15 +19,18 @@ export interface MissingStore {
   readonly code: 'store-vanished' | 'store-elsewhere'
   readonly message: string
   readonly hint: string
-  /** The ids of the declared entries whose values only that store had. */
+  /** The IDs of the declared entries whose values existed only in the missing store. */
   readonly lost: readonly string[]
-  /** Commands refuse to start an empty store. */
+  /** If true, commands fail instead of creating an empty store. */
   readonly isError: boolean
 }
 
 type StoreHub = Pick<OpenHub, 'hub' | 'environment' | 'config' | 'run'>
 
-/** Undefined if the environment has its store, or never had one on this machine. Writes nothing. */
+/**
+ * Describes the missing store. Returns undefined if the environment's store exists or never existed on this machine.
+ * Writes nothing.
+ */
 export function findMissingStore(open: OpenHub): MissingStore | undefined {
   const { hub, environment, target, run, config } = open
   if (target.kind !== 'embedded' || hasStore(run.home) || locateStores(open).kind === 'untrusted') return undefined
@@ -40,8 +43,8 @@ export function findMissingStore(open: OpenHub): MissingStore | undefined {
   if (elsewhere !== undefined)
     return {
       code: 'store-elsewhere',
-      message: `the store of ${environment} is in ${elsewhere.folder}, but plenum.yaml now leads to ${shown(run.data)}`,
-      hint: `undo the change to \`store\` in plenum.yaml (or to XDG_DATA_HOME), or stop the server and move the files there\n${startOver}`,
+      message: `the store for ${environment} is in ${elsewhere.folder}, but plenum.yaml now points to ${shown(run.data)}`,
+      hint: `undo the change to \`store\` in plenum.yaml (or to XDG_DATA_HOME), or stop the server and move the files to the new location\n${startOver}`,
       lost: [],
       isError: true,
     }
@@ -60,21 +63,21 @@ export function findMissingStore(open: OpenHub): MissingStore | undefined {
         ]
   const hint = [
     ...listed(
-      'values that only it had',
+      'values that existed only in the missing store',
       stored.filter(({ external }) => external),
     ),
     ...listed(
-      'values that a new store generates, asks for or resets',
+      'values that a new store will regenerate, prompt for or reset',
       stored.filter(({ external }) => !external),
     ),
     `${stored.length === 0 ? 'every declared value comes from your files, but' : 'also lost:'} history, users and undeclared entries${stored.length === 0 ? ' are lost' : ''}`,
-    `to restore a backup: \`plenum down\`, then \`plenum backup restore --from DESTINATION --identity KEY_FILE --replace\`; it needs ${config.unsealKey(storeId)}`,
-    `if it asks which backup, name the newest of store ${storeId.slice(0, 8)}`,
+    `to restore a backup, run \`plenum down\`, then \`plenum backup restore --from DESTINATION --identity KEY_FILE --replace\` (requires ${config.unsealKey(storeId)})`,
+    `if you are asked to choose a backup, specify the newest backup of store ${storeId.slice(0, 8)}`,
     ...(isError ? [startOver] : []),
   ]
   return {
     code: 'store-vanished',
-    message: `the store of ${environment} has disappeared from ${shown(run.vault)}`,
+    message: `the store for ${environment} is missing from ${shown(run.vault)}`,
     hint: hint.join('\n'),
     lost: stored.map(({ id }) => id),
     isError,
@@ -86,15 +89,19 @@ function isOnlyInStore({ external, rotate, fields }: DeclaredEntry): boolean {
   return external || rotate !== undefined || isKept
 }
 
-/** Call it before the environment's store is opened or created. @throws {CommandError} */
+/**
+ * Checks that the environment's store is trusted and has not gone missing. Call this before opening or creating the
+ * store.
+ * @throws {CommandError}
+ */
 export function checkStore(open: OpenHub, observer: Observer): void {
   requireStoreConsent(open)
   const location = locateStores(open)
   if (location.kind === 'unmoved')
     warn(
       observer,
-      `plenum.yaml names the store ${location.name}, but the data is still in ${shown(location.folder)}`,
-      '`plenum init` moves it out of the work tree',
+      `plenum.yaml specifies the store ${location.name}, but the data is still in ${shown(location.folder)}`,
+      'run `plenum init` to move the data out of the work tree',
       'store-unmoved',
     )
   const missing = findMissingStore(open)
@@ -104,17 +111,23 @@ export function checkStore(open: OpenHub, observer: Observer): void {
   observer.tell({ kind: 'warning', text: message, hint, code, isUrgent: lost.length > 0 })
 }
 
-/** A configuration folder that is read-only, as under some service managers, does not stop the server. */
+/**
+ * Records the ID of the environment's store. A failure is only a warning, so that the server still starts if the
+ * configuration folder is read-only, as it is under some service managers.
+ */
 export function rememberStore(open: StoreHub, storeId: string, observer: Observer): void {
   try {
     updateRecords(open, (stores) => ({ ...stores, [open.environment]: storeId }))
   } catch (error) {
     if (!(error instanceof CommandError || (error instanceof Error && 'syscall' in error))) throw error
-    warn(observer, `a loss of this store will not be noticed: ${describeFailure(error).problems[0]?.message}`)
+    warn(
+      observer,
+      `cannot record this store, so Plenum will not notice if it goes missing: ${describeFailure(error).problems[0]?.message}`,
+    )
   }
 }
 
-/** Accepts the loss of the environment's store: the next start creates an empty one. */
+/** Forgets the environment's store, so that the next start creates an empty one without reporting a loss. */
 export function forgetStore(open: StoreHub): void {
   for (const key of keysOf(open)) {
     const known = recordOf(open, key)

@@ -1,4 +1,7 @@
-/** Starts a saved session with a password, and revokes tokens. `plenum login` and `plenum cluster harden` share it. */
+/**
+ * Logs in with a password to start a saved session, and revokes tokens. Shared by `plenum login` and `plenum cluster
+ * harden`.
+ */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { ADMINISTRATORS } from '../../hub/index.ts'
@@ -25,7 +28,7 @@ export interface LoginTarget {
   readonly signal: AbortSignal
 }
 
-/** Saves nothing. */
+/** Builds a session from a login result without saving it. */
 export function sessionOf(
   method: LoginMethod,
   { token, leaseSeconds, renewable }: Pick<LoginResult, 'token' | 'leaseSeconds' | 'renewable'>,
@@ -44,7 +47,7 @@ export async function passwordSession(
   return sessionOf({ kind: 'password', ...user }, login)
 }
 
-/** Also saves it. @throws {CommandError | VaultError} */
+/** Logs in with a password and saves the session. @throws {CommandError | VaultError} */
 export async function startPasswordSession(
   at: LoginTarget,
   user: UserPlace,
@@ -55,7 +58,10 @@ export async function startPasswordSession(
   return session
 }
 
-/** `denied`: the name is locked, or there is no such auth method. */
+/**
+ * Tries a password login. Returns `wrong` for invalid credentials, and `denied` if the user is locked out or the auth
+ * method does not exist.
+ */
 export async function tryPassword(
   { endpoint }: LoginTarget,
   user: UserPlace,
@@ -72,7 +78,7 @@ export async function tryPassword(
   }
 }
 
-/** False if Vault refuses the request, as it does for a token that has already expired. */
+/** Revokes a token. Returns false if Vault denies the request, as it does for an expired token. */
 export async function revokeToken({ endpoint, signal }: LoginTarget, token: Sensitive<string>): Promise<boolean> {
   const result = await withClient(openClient(endpoint, staticToken(token)), (client) =>
     againAfterLostAnswer(() => unlessDenied(() => revokeSelf(client, signal))),
@@ -80,13 +86,16 @@ export async function revokeToken({ endpoint, signal }: LoginTarget, token: Sens
   return result !== 'hidden'
 }
 
-/** Vault hashes passwords with bcrypt, which takes 72 bytes. @throws {CommandError} */
+/**
+ * Validates a new password. The maximum is 72 bytes because Vault hashes passwords with bcrypt.
+ * @throws {CommandError}
+ */
 export function checkNewPassword(password: Sensitive<string>): void {
   const text = password.reveal()
   if (text.length >= 12 && Buffer.byteLength(text) <= 72 && !/[\r\n]/.test(text)) return
   throw wrongCall(
-    'the password must be one line, from 12 characters to 72 bytes',
-    'nothing was changed; `openssl rand -base64 24` makes one',
+    'the password must be a single line of at least 12 characters and at most 72 bytes',
+    'nothing was changed; to generate a password, run `openssl rand -base64 24`',
   )
 }
 
@@ -95,11 +104,11 @@ function refusal({ mount, name }: UserPlace, why: 'wrong' | 'denied'): CommandEr
   const problem =
     why === 'wrong'
       ? `cannot log in as ${name}: wrong username or password`
-      : `cannot log in as ${name}: the name is locked, or auth/${mount} is not set up`
+      : `cannot log in as ${name}: the user is locked out, or auth/${mount} is not set up`
   const advice = isAdministrator
-    ? 'a new cluster gets its administrator from `plenum cluster harden --identity FILE`'
-    : `for a new password, ask the operator to run \`plenum people link ${name}\`. A cluster's administrator uses \`plenum login --admin NAME\``
+    ? 'to create the administrator of a new cluster, run `plenum cluster harden --identity FILE`'
+    : `to reset your password, ask the hub's operator to run \`plenum people link ${name}\`. To log in as a cluster administrator, run \`plenum login --admin NAME\``
   return new CommandError(isAdministrator ? 'cluster-sign-in' : 'login-refused', problem, {
-    hint: `five failed attempts lock a name for 15 minutes, even for the right password\n${advice}`,
+    hint: `after five failed attempts, a user is locked out for 15 minutes, even with the correct password\n${advice}`,
   })
 }

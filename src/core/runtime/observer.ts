@@ -1,8 +1,9 @@
 /**
- * How an operation reports what it does, and asks a person for secret values. The command line shows the events on a
- * terminal; another program that calls operations passes an `Observer` of its own, or `silent`.
+ * The interface through which an operation reports progress and prompts for secret values. The command line shows the
+ * events in the terminal. Other programs pass their own `Observer`, or `silent`.
  *
- * Invariant: no event and no question holds a secret value. An answer may hold one, and is `Sensitive` then.
+ * Invariant: events and prompts never contain a secret value. An answer may contain one, and is then wrapped in
+ * `Sensitive`.
  */
 import type { FilePlace } from '../../base/findings/index.ts'
 import type { Plan } from '../plan/index.ts'
@@ -12,42 +13,42 @@ import type { ApplyResult } from '../apply/result.ts'
 
 export type OperationEvent =
   | {
-      /** Something that people should know, but that does not stop the operation. */
+      /** A problem that the user should know about but that does not stop the operation. */
       readonly kind: 'warning'
       readonly text: string
       readonly hint: string | undefined
       /** The code in docs/errors.md, if there is one. */
       readonly code: string | undefined
-      /** The place in a file, if the warning is about one. The text names it too. */
+      /** The file position that the warning refers to, if any. The text also includes it. */
       readonly at?: FilePlace | undefined
-      /** Data was lost, so it is shown with `-q` too. Default false. */
+      /** Shows the warning even with `-q`. Set when data was lost. Default false. */
       readonly isUrgent?: boolean | undefined
     }
-  /** `step` names a part of the work that takes long: `read Vault`, `apply`, `verify`. */
+  /** Progress of a long-running step, such as `read Vault`, `apply` or `verify`. */
   | { readonly kind: 'progress'; readonly step: string; readonly done: number; readonly total: number }
   | { readonly kind: 'step-ended'; readonly step: string }
-  /** What is about to be changed, before anybody is asked. */
+  /** The plan is ready. Sent before the user is asked to confirm it. */
   | { readonly kind: 'planned'; readonly plan: Plan }
   | { readonly kind: 'applied'; readonly applied: ApplyResult }
-  /** New entries were written to plenum.yaml, or to the file that `--out` names. */
+  /** New entries were written to plenum.yaml, or to the file specified with `--out`. */
   | { readonly kind: 'declared'; readonly file: string; readonly isNew: boolean }
-  /** An event of the embedded server that runs in this process during the operation. */
+  /** An event from the embedded server, if it runs in this process during the operation. */
   | { readonly kind: 'server'; readonly event: ServerEvent }
 
 export interface Observer {
   tell(event: OperationEvent): void
-  /** Undefined if nobody can be asked. */
+  /** Prompts the user. Undefined if the operation is not interactive. */
   readonly person?: Person | undefined
 }
 
-/** What every operation takes: where it reports, and the signal that ends it early. */
+/** Options common to all operations: the observer to report to, and a signal for cancellation. */
 export interface OperationOptions {
   readonly observer: Observer
   readonly signal: AbortSignal
 }
 
 export interface Person {
-  /** Asks for a value that plenum.yaml declares with `prompt`. */
+  /** Prompts for a value that plenum.yaml declares with `prompt`. */
   readonly askSecret: (question: string) => Promise<Sensitive<string>>
 }
 
@@ -57,7 +58,7 @@ export function warn(observer: Observer, text: string, hint?: string, code?: str
   observer.tell({ kind: 'warning', text, hint, code })
 }
 
-/** Runs a part of the work that takes long. The step is reported as ended also if it fails. */
+/** Runs a long-running step and reports its progress. Sends `step-ended` even if the step fails. */
 export async function withStep<T>(
   observer: Observer,
   step: string,

@@ -1,9 +1,10 @@
 /**
- * Decides whether an environment's embedded server has to keep running. `status`, `verify` and `why` share this rule.
+ * Decides whether an environment's embedded server must keep running. `status`, `verify` and `why` share this rule.
  *
- * The file `started-by` beside the store says how Airflow gets its server: `run` or `up`. Without it, plenum.yaml decides.
+ * The `started-by` file next to the store records which command provides Airflow's server: `run` or `up`. If the file
+ * is missing, the answer is derived from plenum.yaml.
  *
- * Invariant: `run` is never recorded for a server whose address Airflow may have from an earlier command.
+ * Invariant: `run` is never recorded if an earlier command may have given the server's address to Airflow.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,14 +14,17 @@ import type { OpenHub } from './open-hub.ts'
 
 type Starter = 'run' | 'up'
 
-/** Whether a stopped server is normal. Otherwise `plenum up` is meant to keep it running. */
+/**
+ * Returns true if the server is started on demand, so that a stopped server is normal. Otherwise `plenum up` should
+ * keep it running.
+ */
 export function isOnDemand(open: OpenHub): boolean {
   const starter = starterOf(open)
   if (starter !== undefined) return starter === 'run'
   return open.hub.store !== undefined || open.environment !== open.stores.first
 }
 
-/** Whether no command has written this server's address to Airflow's settings yet. */
+/** Returns true if no command has written this server's address to Airflow's settings yet. */
 export function isUnannounced({ run }: OpenHub): boolean {
   return !existsSync(run.portFile)
 }
@@ -30,7 +34,7 @@ export function recordStarter(open: OpenHub, starter: Starter): void {
   writePrivateFile(fileOf(open), `${starter}\n`)
 }
 
-/** Leaves a record of the other starter as it is. */
+/** Deletes the `started-by` file, but only if it records the given starter. */
 export function forgetStarter(open: OpenHub, starter: Starter): void {
   if (starterOf(open) === starter) rmSync(fileOf(open), { force: true })
 }

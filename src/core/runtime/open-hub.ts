@@ -1,6 +1,6 @@
 /**
- * Opens the hub that a command works on: finds plenum.yaml, reads it and the files and variables that it refers to, and
- * reports every mistake in it. The only place where `hub/` gets access to the environment variables and the disk.
+ * Opens the hub for a command: finds and reads plenum.yaml and the files and variables that it refers to, and reports
+ * all errors. This is the only module that gives `hub/` access to environment variables and the disk.
  */
 import { existsSync, lstatSync, readlinkSync, statSync } from 'node:fs'
 import { basename, relative } from 'node:path'
@@ -30,38 +30,43 @@ import { envSourceOf, type ProcessEnvOptions, type ProcessEnvSource } from './pr
 
 export * from './find-hub.ts'
 
-/** Which hub, and which of its environments. */
+/** Selects a hub and one of its environments. */
 export interface HubOptions extends ProcessEnvOptions, ConsentOptions {
-  /** The folder of plenum.yaml, or the file. Default: the nearest one upwards. */
+  /**
+   * The path of plenum.yaml or its folder. Default: the nearest plenum.yaml in the current folder or a parent folder.
+   */
   readonly hub?: string | undefined
   readonly environment: string
   /** The command that `plenum history` shows for the changes, such as `import vault`. Default: `library`. */
   readonly commandName?: string | undefined
 }
 
-/** `HubOptions` for work that does not depend on where plenum.yaml is. */
+/** `HubOptions` without the location of plenum.yaml. */
 export type EnvironmentOptions = Omit<HubOptions, 'hub'>
 
-/** A hub with the environment that the command asked for, and the folders that go with it. */
+/** A loaded hub, together with the selected environment and its folders. */
 export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName'> {
   readonly hub: Hub
   readonly environment: string
   readonly target: VaultTarget
-  /** The environment variables that the hub was opened with. Every operation on it reads these. */
+  /** The environment variables that the hub was opened with. All operations on the hub read these. */
   readonly env: ProcessEnvSource
   readonly files: HubFiles
   readonly run: RunFolder
   readonly stores: Stores
-  /** The embedded store has the history of other environments too. Default false. */
+  /** True if the embedded store also contains the history of other environments. Default false. */
   readonly hasMixedHistory?: boolean
   readonly config: ConfigFolder
-  /** For work on somebody else's behalf: every login is this token, and a stopped embedded server is not opened. */
+  /**
+   * Set when acting on behalf of another user. All requests then use this token, and a stopped embedded server is not
+   * started.
+   */
   readonly onlyToken?: Sensitive<string> | undefined
   /** The unlisted server through which this process uses a stopped store. See borrowed-store.ts. */
   readonly borrowed?: { readonly address: string; readonly storeId: string } | undefined
 }
 
-/** The files that `hub/` may read. A file that does not exist or cannot be read gives `undefined`. */
+/** File access for `hub/`. Reading a missing or unreadable file returns `undefined`. */
 const DISK: HubFiles = {
   read: readFile,
   isFolder: (path) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true,
@@ -69,9 +74,9 @@ const DISK: HubFiles = {
 }
 
 /**
- * `references` is `unchecked` for commands that need no values: verifying, showing settings. `{ project }` is for work on
- * one project, which needs no values of others.
- * @throws {ProblemsError} with every error of the file. Warnings go to the observer.
+ * Finds and loads the hub. Set `references` to `unchecked` for commands that need no values, such as verifying or
+ * showing settings. Set it to `{ project }` to require only that project's values.
+ * @throws {ProblemsError} with all errors in the file. Warnings are sent to the observer.
  */
 export function openHub(options: HubOptions, observer: Observer, references: ReferenceCheck = 'required'): OpenHub {
   const found = findHub(options.hub)
@@ -85,12 +90,12 @@ export function reopenHub(open: OpenHub, references: ReferenceCheck): OpenHub {
   return { ...openHub(options, silent, references), onlyToken, borrowed }
 }
 
-/** The references that a plan of this project needs, or of the whole hub when there is none. */
+/** Returns which references a plan must resolve: those of `project`, or those of the whole hub if it is undefined. */
 export function referencesOf(project: string | undefined): ReferenceCheck {
   return project === undefined ? 'by-project' : { project, alone: true }
 }
 
-/** Like `openHub`, for texts that are not written to their files yet. @throws {ProblemsError} */
+/** Like `openHub`, but for file contents that have not been written to disk yet. @throws {ProblemsError} */
 export function openHubText(
   { file, folder }: FoundHub,
   text: string | Pick<Declaration, 'parsed' | 'projectTexts'>,
@@ -130,12 +135,15 @@ export function openHubText(
   }
 }
 
-/** `dev` is implied until `environments` is written. A hub that has used it keeps it, and no other hub gains one. */
+/**
+ * Adds the `dev` environment to a hub that has a `dev` store but does not declare it. `dev` is implicit until
+ * plenum.yaml has an `environments` key, and a hub that already used it must not lose it.
+ */
 function withDev(hub: Hub, observer: Observer): Hub {
   if (hub.environments.has('dev')) return hub
   warn(
     observer,
-    `${shown(hub.file)} does not declare dev; using the store that dev has on this machine`,
+    `${shown(hub.file)} does not declare the dev environment; using the existing dev store on this machine`,
     `${DECLARE_DEV}, or choose another environment with -e`,
     'environment-undeclared',
   )
@@ -144,12 +152,15 @@ function withDev(hub: Hub, observer: Observer): Hub {
 
 const DECLARE_DEV = 'add  dev: { vault: embedded }  under environments'
 
-/** The folders of another environment of the same hub. */
+/** Returns the folders of another environment of the same hub. */
 export function runOf({ hub, stores, run }: Pick<OpenHub, 'hub' | 'stores' | 'run'>, environment: string): RunFolder {
   return runFolder(hub.folder, environment, stores.first, run.data)
 }
 
-/** Where the environment's records about backups and removed entries are. Those of an embedded one stay with its store. */
+/**
+ * Returns the folder for the environment's records of backups and removed entries. An embedded environment keeps them
+ * next to its store.
+ */
 export function recordsFolder({ target, run }: Pick<OpenHub, 'target' | 'run'>): string {
   return target.kind === 'embedded' ? run.data : run.path
 }
@@ -160,7 +171,10 @@ export function prepareRecordsFolder(hub: OpenHub): void {
   else prepareStoreFolder(hub)
 }
 
-/** Undefined if plenum.yaml has mistakes. Reports nothing, and needs no environment or value. */
+/**
+ * Loads the hub without reporting problems or requiring an environment or any values. Returns undefined if plenum.yaml
+ * has errors.
+ */
 export function peekHub({ file }: FoundHub, options: EnvironmentOptions): Hub | undefined {
   const text = textWithGaps({ bytes: readFile(file) ?? Buffer.alloc(0) })
   const { environment } = options
@@ -169,10 +183,10 @@ export function peekHub({ file }: FoundHub, options: EnvironmentOptions): Hub | 
 }
 
 /**
- * Finds the folder of an environment's embedded server. Works even if plenum.yaml has mistakes, so that nobody has to
- * correct them just to stop a server. `dev` is the default of `-e`: in a hub without `dev` it means the first
+ * Finds the folder of an environment's embedded server. Works even if plenum.yaml has errors, so that a server can be
+ * stopped without fixing them first. `-e` defaults to `dev`, so in a hub without `dev` that name selects the first
  * environment.
- * @throws {CommandError} if the hub does not have the environment, or this folder may not use its store
+ * @throws {CommandError} if the environment does not exist, or this folder is not allowed to use its store
  */
 export function findRun(options: HubOptions): RunFolder {
   const { hub: given, environment } = options
@@ -181,12 +195,12 @@ export function findRun(options: HubOptions): RunFolder {
   const hub = peekHub(found, options)
   const config = configFolder({ env: envSourceOf(options).all() })
   const declared = locateStores({ hub: hub ?? found, config }).folder
-  // A server keeps running when `store` is changed or cannot be read.
+  // A server may still be running in the last known folder if `store` has since changed or cannot be read.
   const last = readKnownStores(config, { folder })?.folder
   const isStranded = last !== undefined && (hub === undefined || !homesIn(declared).some(hasStore))
   const store = last?.startsWith(config.namedStores) === true ? basename(last) : undefined
   const owner = { hub: isStranded ? { folder, store } : (hub ?? found), config }
-  // Without consent the folder is an empty `.plenum`, which would hide a server that runs.
+  // Without consent, the lookup would fall back to an empty `.plenum` and miss a running server.
   if (hub?.environments.get(environment)?.kind !== 'remote') requireStoreConsent(owner)
   const data = locateStores(owner).folder
   const { first } = findStores(data, hub === undefined ? [] : embeddedOf(hub))
@@ -197,20 +211,20 @@ export function findRun(options: HubOptions): RunFolder {
   return run
 }
 
-/** Names of the embedded environments, in the order of plenum.yaml. */
+/** Returns the names of the embedded environments, in the order of plenum.yaml. */
 export function embeddedOf({ environments }: Hub): string[] {
   return [...environments].flatMap(([name, { kind }]) => (kind === 'embedded' ? [name] : []))
 }
 
-/** The command line for this environment: `plenum up`, `plenum up -e staging`. */
+/** Returns the command line for this environment, such as `plenum up` or `plenum up -e staging`. */
 export function callFor(command: string, { environment }: Pick<OpenHub, 'environment'>): string {
   return environment === 'dev' ? `plenum ${command}` : `plenum ${command} -e ${environment}`
 }
 
-/** A path for messages: relative to the current folder if that is shorter. */
+/** Formats a path for messages. Uses the path relative to the current folder if that is shorter. */
 export function shown(path: string, from: string = process.cwd()): string {
-  const way = relative(from, path)
-  return way === '' ? '.' : way.length < path.length ? way : path
+  const short = relative(from, path)
+  return short === '' ? '.' : short.length < path.length ? short : path
 }
 
 /** @throws {ProblemsError | CommandError} */
@@ -225,8 +239,8 @@ function bytesOf(file: string): Buffer {
     return readBytes(file, MAX_HUB_SIZE)
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
-    throw new CommandError('hub-unreadable', `${shown(file)} cannot be read: ${why}`, {
-      hint: systemHint(cause) ?? 'see who owns it and what its permissions allow',
+    throw new CommandError('hub-unreadable', `cannot read ${shown(file)}: ${why}`, {
+      hint: systemHint(cause) ?? "check the file's owner and permissions",
       cause,
     })
   }
@@ -236,7 +250,7 @@ function readFile(path: string): Buffer | undefined {
   try {
     return readBytes(path)
   } catch (error) {
-    // `hub/` reports the reference that needs this file, with its line in plenum.yaml.
+    // `hub/` reports the missing file at the line of plenum.yaml that refers to it.
     if (isBadPath(error)) return undefined
     throw error
   }
@@ -246,13 +260,13 @@ function readLink(path: string): string | undefined {
   try {
     return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true ? readlinkSync(path) : undefined
   } catch (error) {
-    // What cannot be examined cannot be read either.
+    // A path that cannot be inspected cannot be read either, so it is safe to treat it as not a link.
     if (isBadPath(error)) return undefined
     throw error
   }
 }
 
-/** Node refuses a path with a NUL character before any system call. */
+/** Returns true for system call errors, and for the error that Node throws for a path with a NUL character. */
 function isBadPath(error: unknown): boolean {
   return error instanceof Error && ('syscall' in error || ('code' in error && error.code === 'ERR_INVALID_ARG_VALUE'))
 }
@@ -265,8 +279,8 @@ export function problemOf({ code, at, path, text, hint }: HubMessage): Problem {
 /** @throws {CommandError} if the hub has no project of this name */
 export function requireProject({ file, projects }: Hub, project: string): void {
   if (projects.some(({ name }) => name === project)) return
-  throw new CommandError('project-unknown', `${shown(file)} has no project ${JSON.stringify(project)}`, {
-    hint: `it has: ${projects.map(({ name }) => name).join(', ')}; choose one with --project`,
+  throw new CommandError('project-unknown', `project ${JSON.stringify(project)} not found in ${shown(file)}`, {
+    hint: `available projects: ${projects.map(({ name }) => name).join(', ')}; choose one with --project`,
     status: 2,
   })
 }
@@ -275,12 +289,12 @@ function unknownEnvironment(hub: Hub, environment: string): CommandError {
   const known = [...hub.environments.keys()]
   return new CommandError(
     'environment-unknown',
-    `${shown(hub.file)} has no environment ${JSON.stringify(environment)}`,
+    `environment ${JSON.stringify(environment)} not found in ${shown(hub.file)}`,
     {
       hint:
         known.length === 0
-          ? `declare it:  environments: { ${environment}: { vault: embedded } }`
-          : `it has: ${known.join(', ')}; choose one with -e${environment === 'dev' ? `, or ${DECLARE_DEV}` : ''}`,
+          ? `declare the environment:  environments: { ${environment}: { vault: embedded } }`
+          : `available environments: ${known.join(', ')}; choose one with -e${environment === 'dev' ? `, or ${DECLARE_DEV}` : ''}`,
       status: 2,
     },
   )

@@ -1,7 +1,7 @@
 /**
- * When an environment that shared a store gets its own copy, the secret-ids that Plenum issued for the other
- * environments are destroyed in that copy: whoever has a secret-id of `dev` must not read the secrets of `staging`. A
- * secret-id that somebody issued by hand does not say which environment it is for, and stays.
+ * Destroys the secret IDs that Plenum issued for other environments when an environment gets its own copy of a shared
+ * store. Otherwise a secret ID for `dev` could read the secrets of `staging`. Manually issued secret IDs are kept,
+ * because they do not record which environment they belong to.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, namePrefix } from '../../hub/index.ts'
@@ -12,7 +12,7 @@ import type { OpenHub } from './open-hub.ts'
 export async function dropOtherCredentials(hub: OpenHub, client: VaultClient): Promise<void> {
   const access = accessOf(hub.hub, hub.target)
   const { authMount: mount } = access
-  /** The names of all roles of the hub begin with this, also those of projects that are no longer declared. */
+  /** The prefix of all the hub's role names, including roles of projects that are no longer declared. */
   const prefix = namePrefix(hub.hub)
   for (const role of await listRoles(client, mount)) {
     const held = role.startsWith(prefix)

@@ -1,12 +1,12 @@
 /**
- * Checks that a server is the environment's own Vault before it gets a stored credential. An address that plenum.yaml
- * names needs no check. Any other, which can only come from VAULT_ADDR, has to report a cluster ID that is
+ * Checks that a server is the environment's own Vault before a stored credential is sent to it. Addresses listed in
+ * plenum.yaml need no check. Any other address comes from VAULT_ADDR, and the server must report a cluster ID that is
  *
- * 1. set in PLENUM_VAULT_CLUSTER_ID, or recorded with the credentials that are to be sent; or
- * 2. reported by a declared address or the running embedded server; if neither answers, recorded for any role.
+ * 1. set in PLENUM_VAULT_CLUSTER_ID, or recorded with the credentials that are about to be sent; or
+ * 2. reported by a declared address or the running embedded server (or, if neither responds, recorded for any role).
  *
- * If there are no two IDs to compare, the server has to show VAULT_TOKEN the role ID that this machine holds. If
- * that cannot be asked either, `acceptUnknown` decides.
+ * If the cluster IDs cannot be compared, Plenum reads a role ID from the server with VAULT_TOKEN and compares it with
+ * the one on this machine. If that is not possible either, `acceptUnknown` decides.
  */
 import { existsSync } from 'node:fs'
 import { wrongCall } from '../../base/findings/failure.ts'
@@ -28,18 +28,21 @@ export interface RoleFolder {
 }
 
 export interface ServerCheck {
-  /** The role whose credentials are to be sent. Without it, the folder of any role of the environment counts. */
+  /**
+   * The role whose credentials are about to be sent. If omitted, the folders of all the environment's roles are
+   * checked.
+   */
   readonly role?: RoleFolder | undefined
   /**
-   * Accept the server if nothing at all is known to check it against. For logins that pipelines and containers make
-   * with only VAULT_ADDR, from a network that cannot reach the declared address.
+   * Accepts the server if there is nothing to check it against. For pipelines and containers that log in with only
+   * VAULT_ADDR, from a network that cannot reach the declared address.
    */
   readonly acceptUnknown?: boolean
 }
 
 /**
- * @throws {CommandError} if the server is another Vault, or nothing shows that it is not
- * @throws {VaultError} if it is sealed or unavailable
+ * @throws {CommandError} if the server is a different Vault, or its identity cannot be confirmed
+ * @throws {VaultError} if the server is sealed or unavailable
  */
 export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: ServerCheck = {}): Promise<void> {
   if (isDeclared(hub, endpoint)) return
@@ -51,25 +54,29 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
   if (reported !== undefined && (reported === given || (check.role !== undefined && recorded.includes(reported))))
     return
   const declared = await declaredIds(hub, endpoint)
-  // A role's folder speaks only for its own credentials while the declared Vault can speak for itself.
+  // If the declared Vault responds, trust its cluster ID over the IDs recorded in the folders of unrelated roles.
   const isOutranked = check.role === undefined && declared.length > 0
   const known = [given, ...declared, ...(isOutranked ? [] : recorded)].filter((id) => id !== undefined)
   if (reported !== undefined && known.includes(reported)) return
   if (reported !== undefined && known.length > 0)
-    throw wrongCall(`VAULT_ADDR leads to another Vault than that of environment ${environment}`, 'unset it')
-  // A stopped embedded server has no ID to report, but its store shows that the environment's Vault is here.
+    throw wrongCall(
+      `VAULT_ADDR points to a Vault that does not belong to environment ${environment}`,
+      'unset VAULT_ADDR',
+    )
+  // A stopped embedded server reports no ID, but its store on disk shows that the environment's Vault is local.
   const isUnknown = known.length === 0 && !(target.kind === 'embedded' && existsSync(hub.run.vault))
   if ((await showsRoleId(hub, endpoint, roles)) ?? (isUnknown && check.acceptUnknown === true)) return
   const confirm = reported === undefined ? '' : `set PLENUM_VAULT_CLUSTER_ID=${reported} or `
   throw wrongCall(
-    `cannot tell whether VAULT_ADDR leads to the Vault of environment ${environment}; no stored credential was sent`,
-    `unset it; or, if it is that Vault, ${confirm}declare the address in plenum.yaml`,
+    `cannot confirm that VAULT_ADDR points to the Vault of environment ${environment}, so no stored credentials were sent`,
+    `unset VAULT_ADDR; if it does point to the right Vault, ${confirm}declare the address in plenum.yaml`,
   )
 }
 
 /**
- * For a person's token, which may go to any server but the Vault of another environment: a shell that is set up for dev
- * must not get the values of `-e prod` written to dev. @throws as `requireOwnServer`
+ * Throws if the endpoint is the Vault of another environment, so that a shell set up for dev cannot write the values of
+ * `-e prod` to dev. Used for personal tokens, which may be sent to any other server.
+ * @throws the same errors as `requireOwnServer`
  */
 export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): Promise<void> {
   const { environments } = hub.hub
@@ -86,7 +93,10 @@ export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): 
     await requireOwnServer(hub, endpoint, { acceptUnknown: true })
 }
 
-/** Asks the `others` only once the server is known not to be the hub's own. */
+/**
+ * Returns whether the server reports the cluster ID of one of the `others`. They are contacted only if the ID differs
+ * from this environment's own.
+ */
 async function reportsIdOf(others: readonly OpenHub[], hub: OpenHub, endpoint: Endpoint): Promise<boolean> {
   const idsOf = async (one: OpenHub) => [...(await declaredIds(one, endpoint)), ...recordedIds(roleFolders(one))]
   const reported = await readClusterId(endpoint.connection)
@@ -103,7 +113,7 @@ async function declaredIds(hub: OpenHub, { connection }: Endpoint): Promise<stri
   const { target, run, consent } = hub
   if (target.kind === 'embedded') return [readServerFile(run)?.storeId].filter((id) => id !== undefined)
   const addresses = [target.address, ...target.otherAddresses]
-  // The request has no token, but a client certificate is a credential too.
+  // The request has no token, but a client certificate is also a credential and must not be sent without consent.
   const isAnonymous = consent?.isWithheld(vaultRequest(hub, addresses)) === true
   return clusterIdsAt(
     addresses,
@@ -117,8 +127,8 @@ function roleFolders({ hub, target, run, environment }: OpenHub): RoleFolder[] {
 }
 
 /**
- * Vault generates role IDs at random, so only the server that issued one can know it. Undefined without a token to ask
- * with, or a role ID to compare.
+ * Returns whether the server has the same role ID as this machine. Role IDs are random, so only the issuing server can
+ * know one. Returns undefined if there is no token for the request or no local role ID to compare.
  */
 async function showsRoleId(
   { env }: OpenHub,

@@ -1,9 +1,10 @@
 /**
- * Chooses the port of an environment's embedded server: the one that the caller names, else the one that Airflow knows,
- * else 8200 for the hub's first environment and a free port above it for each other one.
+ * Chooses the port of an environment's embedded server. In order of precedence: the port specified by the caller, the
+ * port in Airflow's settings, or the default (8200 for the hub's first environment, and a free port above it for the
+ * others).
  *
- * Invariant: an address that Airflow knows does not change unasked. If another program uses that port, the server does
- * not start.
+ * Invariant: the address in Airflow's settings changes only on request. If another program is using that port, the
+ * server does not start.
  */
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -18,15 +19,18 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 const DEFAULT_PORT = 8200
 const LAST_PORT = 65_535
 
-/** Linux gives outgoing connections ports from 32768, macOS from 49152, and Kubernetes has its node ports from 30000. */
+/**
+ * A port range that the system does not assign automatically. Ephemeral ports start at 32768 on Linux and 49152 on
+ * macOS, and Kubernetes node ports start at 30000.
+ */
 const LASTING = { first: 14_000, count: 16_000 } as const
 
-/** The process id keeps commands that start at the same moment from choosing the same port. */
+/** Derived from the process ID, so that commands started at the same time choose different ports. */
 let offset = isMainThread ? process.pid % LASTING.count : randomInt(LASTING.count)
 
 /**
- * The port for a server that is about to start. Warns if the environment shared another one's server until now, because
- * its address changes.
+ * Returns the port for a server that is about to start. Warns if the environment used to share another environment's
+ * server, because its address will change.
  */
 export async function settlePort(hub: OpenHub, named: number | undefined, observer: Observer): Promise<number> {
   const port = await portFor(hub, named)
@@ -34,8 +38,8 @@ export async function settlePort(hub: OpenHub, named: number | undefined, observ
   if (copies.includes(hub.environment))
     warn(
       observer,
-      `${hub.environment} shared the server of ${first} until now; it gets its own at ${addressAt(port)}, with a copy of all secrets`,
-      `\`plenum up -e ${hub.environment}\` tells its Airflow, which has to be started again then; whatever else reads its secrets needs the new address`,
+      `environment ${hub.environment} used to share the server of ${first}; it now gets its own server at ${addressAt(port)}, with a copy of all secrets`,
+      `run \`plenum up -e ${hub.environment}\` to update Airflow's settings, then restart Airflow; give the new address to any other clients of this environment`,
     )
   return port
 }
@@ -44,14 +48,14 @@ export function addressAt(port: number): string {
   return `http://127.0.0.1:${port}`
 }
 
-/** `named` is the port that the caller wants, if any; 0 stands for any free one. */
+/** Returns the port for the environment's server. `named` is the requested port, if any, and 0 means any free port. */
 export async function portFor(hub: OpenHub, named?: number): Promise<number> {
   if (named === 0) return lastingPorts(1)
   const known = named ?? readPort(hub.run)
   if (known !== undefined) return known
   const { first } = hub.stores
   if (hub.environment === first) return DEFAULT_PORT
-  // Ports of the hub's other environments are left out, even if their servers are down at the moment.
+  // Skip the ports of the hub's other environments, even if their servers are not running.
   const others = new Set(embeddedOf(hub.hub).map((name) => readPort(runOf(hub, name))))
   for (let port = DEFAULT_PORT + 1; port <= LAST_PORT; port += 1) {
     if (!others.has(port) && (await canListen(port))) return port
@@ -59,7 +63,10 @@ export async function portFor(hub: OpenHub, named?: number): Promise<number> {
   return 0
 }
 
-/** For a server that runs during one command only. It prefers `port`, but nobody depends on its address. */
+/**
+ * Starts a temporary server on `port`, or on another port if that one is taken. Nothing depends on a temporary server's
+ * address.
+ */
 export async function atAnyPort<T>(port: number, start: (port: number) => Promise<T>): Promise<T> {
   try {
     return await start(port)
@@ -75,7 +82,7 @@ export function rememberPort(folder: RunFolder, address: string): void {
   writePrivateFile(folder.portFile, `${new URL(address).port || 80}\n`)
 }
 
-/** Undefined if the file holds anything but a valid port. */
+/** Reads the saved port. Returns undefined if the file is missing or does not contain a valid port. */
 export function readPort({ portFile }: RunFolder): number | undefined {
   if (!existsSync(portFile)) return undefined
   const text = readStoredFile(portFile, MAX_RECORD_SIZE).toString().trim()
@@ -83,8 +90,8 @@ export function readPort({ portFile }: RunFolder): number | undefined {
 }
 
 /**
- * The first of `count` free ports in a row, for a server that starts later or again. The system's own choice would not
- * do: any outgoing connection may get that port while the server is down.
+ * Returns the first of `count` consecutive free ports, for a server that starts later or restarts. An ephemeral port
+ * would not work, because an outgoing connection could take it while the server is down.
  */
 export function lastingPorts(count: number): Promise<number> {
   const from = LASTING.first + offset
@@ -92,7 +99,7 @@ export function lastingPorts(count: number): Promise<number> {
   return freePorts(count, from)
 }
 
-/** The first of `count` free ports in a row, at `from` or above. */
+/** Returns the first of `count` consecutive free ports, starting the search at `from`. */
 export async function freePorts(count: number, from: number): Promise<number> {
   const free = await Promise.all(Array.from({ length: count }, (_, index) => canListen(from + index)))
   return free.every(Boolean) ? from : freePorts(count, from + count)

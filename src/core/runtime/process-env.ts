@@ -10,7 +10,7 @@ export interface ProcessEnvOptions {
   readonly processEnv?: NodeJS.ProcessEnv | undefined
 }
 
-/** Has only methods, so that printing or serialising an object that holds it shows no value. */
+/** Exposes only methods, so that printing or serialising an object that contains it does not reveal any values. */
 export interface ProcessEnvSource extends EnvSource {
   all(): NodeJS.ProcessEnv
 }
@@ -30,7 +30,7 @@ export function homeOf(env: NodeJS.ProcessEnv): string {
 
 const LOGIN = /^(?:VAULT|BAO|PLENUM)_(?:\w+_)?(?:TOKEN|ROLE_ID|SECRET_ID|JWT)$/
 
-/** For a program that Plenum starts, which must not inherit a login to Vault. */
+/** Removes Vault credentials from the environment of a child process, which must not inherit Plenum's login. */
 export function withoutLogins(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !LOGIN.test(name)))
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the files with a role's credentials. Those of the operator are in the user's configuration folder, all others
- * in `.plenum`. A role that logs in with its platform's identity has a token file instead.
+ * Finds a role's credential files. The operator's are in the user's configuration folder, and all others are in
+ * `.plenum`. A role that logs in with a platform identity has a token file instead.
  */
 import { accessSync, constants } from 'node:fs'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -8,15 +8,18 @@ import { type HubRole, type PlatformLogin, serviceAccountsOf, shortRoleName } fr
 import { type CredentialFiles, type Credentials, readCredentials } from './credential-files.ts'
 import { type OpenHub, shown } from './open-hub.ts'
 
-/** `undefined` for the operator of a Vault that is not embedded: Plenum keeps no credentials for it. */
+/**
+ * Returns a role's credential files. Returns undefined for the operator of an external Vault, whose credentials Plenum
+ * does not store.
+ */
 export function roleFiles(hub: OpenHub, role: HubRole, storeId: string | undefined): CredentialFiles | undefined {
   if (role.purpose.kind === 'operator') return storeId === undefined ? undefined : hub.config.operator(storeId)
   return hub.run.credentials(hub.environment, shortRoleName(role))
 }
 
 /**
- * A role's credentials from their files.
- * @throws {CommandError} if there are none, naming the command that issues them.
+ * Reads a role's credentials from its files.
+ * @throws {CommandError} if they are missing, with a hint on how to issue them.
  */
 export function requireCredentials(hub: OpenHub, role: HubRole, storeId: string | undefined): Credentials {
   const files = roleFiles(hub, role, storeId)
@@ -24,21 +27,21 @@ export function requireCredentials(hub: OpenHub, role: HubRole, storeId: string 
   if (credentials !== undefined) return credentials
   throw new CommandError(
     'credentials-missing',
-    `no credentials of ${shortRoleName(role)} for environment ${hub.environment} in ${shown(files?.folder ?? hub.run.path)}`,
+    `no credentials for role ${shortRoleName(role)} of environment ${hub.environment} in ${shown(files?.folder ?? hub.run.path)}`,
     {
       // `up` issues credentials only for an embedded environment's own server.
       hint:
         hub.target.kind === 'embedded' && storeId === undefined
-          ? 'VAULT_ADDR leads to another Vault than the one of this environment: unset it, or declare that Vault as an environment'
-          : '`plenum up` issues new ones',
+          ? 'VAULT_ADDR points to a Vault that does not belong to this environment: unset it, or declare that Vault as an environment'
+          : 'run `plenum up` to issue new credentials',
     },
   )
 }
 
 export function whereAirflowIs({ environment }: OpenHub, login: PlatformLogin): string {
   return serviceAccountsOf(login).length > 0
-    ? `\`plenum verify --kubectl -e ${environment}\` logs in with a token from the cluster`
-    : `run \`plenum verify -e ${environment}\` where Airflow runs, which has that file`
+    ? `run \`plenum verify --kubectl -e ${environment}\` to log in with a token from the cluster`
+    : `run \`plenum verify -e ${environment}\` on a machine that runs Airflow and has the token file`
 }
 
 export function isReadable(path: string): boolean {

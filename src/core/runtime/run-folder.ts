@@ -1,26 +1,26 @@
 /**
- * The folder `.plenum` beside plenum.yaml: what `plenum up` leaves for Airflow, services and other commands.
+ * The `.plenum` folder next to plenum.yaml, where `plenum up` writes files for Airflow, services and other commands.
  *
  *   .plenum/
- *     .gitignore                     *: the folder ignores itself
- *     stores.json                    which environment has which store, see stores.ts
- *     vault/                         the embedded server's store, encrypted; its key is not here
- *     audit.log                      the embedded server's audit file
- *     server.json                    the running server: its pid, address, store id and folder
- *     server.log                     what `up --detach` prints
- *     port                           where Airflow was told that the embedded server listens
- *     started-by                     whether `plenum run` or `plenum up` starts it for Airflow, see on-demand.ts
- *     environments/<env>/            the same six, vault/ to started-by, for every other embedded environment
- *     removed/                       the files that declared what `plenum remove` took out; no secret in them
- *     *.<env>.json                   where backups go, the revocation log, an unfinished restore; see core/backups
- *     airflow.env                    Airflow's settings in environment dev; no secret in it
- *     airflow.<env>.env              the same for every other environment
+ *     .gitignore                     contains `*`, so git ignores the whole folder
+ *     stores.json                    maps environments to stores, see stores.ts
+ *     vault/                         the embedded server's encrypted store; its key is stored elsewhere
+ *     audit.log                      the embedded server's audit log
+ *     server.json                    the running server's pid, address, store ID and folder
+ *     server.log                     the output of `up --detach`
+ *     port                           the embedded server's port, as written to Airflow's settings
+ *     started-by                     whether `plenum run` or `plenum up` starts the server, see on-demand.ts
+ *     environments/<env>/            the six items from vault/ to started-by, for each other embedded environment
+ *     removed/                       the files that declared what `plenum remove` removed; no secrets
+ *     *.<env>.json                   backup destinations, the revocation log, an unfinished restore; see core/backups
+ *     airflow.env                    Airflow's settings for environment dev; no secrets
+ *     airflow.<env>.env              Airflow's settings for each other environment
  *     credentials/<env>/<role>/      role_id, secret_id, ca.pem (0600); for airflow also backend_kwargs.json, for a project service.json
  *
- * With `store` in plenum.yaml, the files of the embedded environments are in another folder (store-location.ts), and
- * only settings and credentials, which `plenum up` writes again, stay here.
+ * If plenum.yaml sets `store`, the files of the embedded environments are in another folder (store-location.ts). Only
+ * the settings and credentials stay here, and `plenum up` can regenerate those.
  *
- * Folders are 0700 and files 0600, whatever the umask says.
+ * Folders have mode 0700 and files 0600, regardless of the umask.
  */
 import { appendFileSync, existsSync, lstatSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -31,7 +31,7 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
 export interface RunFolder {
   readonly path: string
-  /** The folder of the hub's embedded stores: `path`, or the one that `store` names. */
+  /** The folder of the hub's embedded stores: `path`, or the folder selected by the `store` setting. */
   readonly data: string
   /** The folder of this environment's embedded server, with its store, logs and `server.json`. */
   readonly home: string
@@ -44,7 +44,7 @@ export interface RunFolder {
   credentials(environment: string, role: string): CredentialFiles
 }
 
-/** `first` is the environment whose server has its files in `data` itself. */
+/** Returns the paths for an environment. `first` is the environment whose server files are directly in `data`. */
 export function runFolder(
   hubFolder: string,
   environment: string,
@@ -78,17 +78,18 @@ export function prepareRunFolder(folder: RunFolder): void {
 }
 
 /**
- * Docker does not read `.gitignore`, so `COPY . .` would put the store and all credentials into the image. Returns the
- * files that changed. `always` writes `.dockerignore` even if there is no Dockerfile yet.
+ * Adds `.plenum` to Docker's ignore files and returns the files that changed. Docker does not read `.gitignore`, so
+ * `COPY . .` would otherwise put the store and all credentials into the image. With `always`, writes `.dockerignore`
+ * even if there is no Dockerfile yet.
  */
 export function keepOutOfImages(hubFolder: string, always = false): string[] {
   const names = existsSync(hubFolder) ? readdirSync(hubFolder) : []
   return ignoreFilesOf(names, always).flatMap((name) => addToIgnoreFile(join(hubFolder, name)))
 }
 
-/** Adds `.plenum` to an ignore file of git or Docker. Returns its path if it changed. */
+/** Adds `.plenum` to a git or Docker ignore file. Returns the file's path if it changed. */
 export function addToIgnoreFile(path: string): string[] {
-  // A link may lead out of the project.
+  // Skip anything that is not a regular file, because a symlink could point outside the project.
   if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false) return []
   const text = existsSync(path) ? readStoredFile(path, MAX_RECORD_SIZE).toString() : ''
   const added = withRunFolderIgnored(text).slice(text.length)

@@ -1,6 +1,6 @@
 /**
- * Finds out whether the embedded server of a hub runs. A pid alone proves nothing, because the system uses numbers
- * again, so the server must also answer at its address and say that it serves this store.
+ * Checks whether a hub's embedded server is running. A live pid is not enough, because pids are reused, so the server
+ * must also respond at its address and report the expected store ID.
  */
 import { noToken, VaultClient, VaultError } from '../../vault/index.ts'
 import type { RunFolder } from './run-folder.ts'
@@ -8,18 +8,18 @@ import { type RunningServer, readMovedServer, readServerFile } from './server-fi
 import { withClient } from '../../vault/with-client.ts'
 
 /**
- * Long, because a server on a busy machine may need seconds to answer. If nothing listens, the connection fails at
- * once.
+ * Generous, because a server on a busy machine may take seconds to respond. If nothing is listening, the connection
+ * fails immediately.
  */
 const TIMEOUT_MS = 15_000
 
-/** `undefined` if nothing runs, also if a crash left `server.json` behind. */
+/** Returns the running server, or undefined if there is none. A stale `server.json` from a crash is ignored. */
 export async function findRunning(folder: RunFolder): Promise<RunningServer | undefined> {
   const server = readServerFile(folder)
   return server !== undefined && (await servesStore(server)) ? server : undefined
 }
 
-/** A server that still runs although its folder has been moved or renamed. */
+/** Returns a server that is still running after its folder was moved or renamed. */
 export async function findMoved(folder: RunFolder): Promise<RunningServer | undefined> {
   const server = readMovedServer(folder)
   return server !== undefined && (await servesStore(server)) ? server : undefined

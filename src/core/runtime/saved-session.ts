@@ -1,9 +1,9 @@
 /**
- * Keeps the token of `plenum login` in the user's configuration folder, for the commands that follow.
+ * Stores the token from `plenum login` in the user's configuration folder for later commands.
  *
- * Invariant: the token goes only to the addresses at which it was made. The file is named after all of them, so a
- * plenum.yaml or a VAULT_ADDR with one other address finds no session. Embedded servers share and change their ports, so
- * theirs is named after the server's folder.
+ * Invariant: the token is sent only to the addresses that it was created for. The file name is derived from all of
+ * them, so no session is found if any address in plenum.yaml or VAULT_ADDR differs. Embedded servers share and change
+ * ports, so their file name is derived from the server's folder.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, rmSync } from 'node:fs'
@@ -19,7 +19,7 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
 type User = Pick<OpenHub, 'config' | 'run'>
 
-/** An `Endpoint` is one. */
+/** Identifies the Vault that a session belongs to. An `Endpoint` satisfies this type. */
 export type SessionLocation =
   | { readonly kind: 'embedded' }
   | {
@@ -27,7 +27,7 @@ export type SessionLocation =
       readonly connection: Pick<VaultClientOptions, 'address' | 'otherAddresses' | 'namespace'>
     }
 
-/** How somebody logged in. The next `plenum login` repeats it. */
+/** How the user logged in. The next `plenum login` uses the same method. */
 export type LoginMethod =
   | { readonly kind: 'password'; readonly mount: string; readonly name: string }
   | { readonly kind: 'oidc'; readonly mount: string; readonly role: string }
@@ -35,13 +35,13 @@ export type LoginMethod =
 
 export interface SavedSession {
   readonly token: Sensitive<string>
-  /** Unix ms, as of the last renewal. */
+  /** When the token expires, in Unix ms, as of the last renewal. */
   readonly expiresAt: number
-  /** When to renew it next, in Unix ms. Undefined if it cannot be renewed. */
+  /** When to renew the token next, in Unix ms. Undefined if it is not renewable. */
   readonly renewAt?: number | undefined
-  /** Undefined in the sessions of older releases, which are an administrator's. */
+  /** Undefined in sessions saved by older releases, which are always administrator sessions. */
   readonly method?: LoginMethod | undefined
-  /** The token was printed, so other programs may use it. */
+  /** True if the token was printed, so other programs may be using it. */
   readonly isPrinted?: boolean | undefined
 }
 
@@ -49,19 +49,20 @@ export interface SavedSession {
 export const NEVER: number = Number.MAX_SAFE_INTEGER
 
 /**
- * Also returns an expired session, so that commands report it instead of using another login. An administrator's counts
- * as absent then, because `cluster harden` and `cluster login` leave one on machines whose scripts rely on `auth`.
+ * Reads the saved session. An expired session is returned too, so that commands report it instead of falling back to
+ * another login. An expired administrator session is ignored, because `cluster harden` and `cluster login` leave one on
+ * machines whose scripts rely on `auth`.
  * @throws {CommandError}
  */
 export function readSession(user: User, place: SessionLocation): SavedSession | undefined {
   const file = fileOf(user, place)
   if (!existsSync(file)) return undefined
-  // The error of `JSON.parse` would quote the token.
+  // Do not use `JSON.parse` directly, because its error message could include the token.
   const stored = parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString()) ?? {}
   const { version, token, expiresAt, renewAt, isPrinted } = stored
   if (version !== 1 || typeof token !== 'string' || typeof expiresAt !== 'number')
-    throw new CommandError('cluster-sign-in', `${file} is not a session of version 1`, {
-      hint: '`plenum login` replaces it, and `plenum logout` removes it',
+    throw new CommandError('cluster-sign-in', `${file} is not a valid session file (expected version 1)`, {
+      hint: 'run `plenum login` to replace it, or `plenum logout` to remove it',
     })
   const method = parseMethod(stored['method'])
   const isAdministrators = method === undefined || (method.kind === 'password' && method.mount === ADMINISTRATORS.mount)
@@ -82,7 +83,7 @@ export function saveSession(user: User, place: SessionLocation, session: SavedSe
   writePrivateFile(file, JSON.stringify({ version: 1, ...session, token: session.token.reveal(), at }))
 }
 
-/** Where the user's unexpired sessions are valid, for all hubs. */
+/** Lists the servers for which the user has an unexpired session, across all hubs. */
 export function listSessions({ config }: User): string[] {
   const folder = join(config.path, 'sessions')
   return (existsSync(folder) ? readdirSync(folder) : []).flatMap((name) => {

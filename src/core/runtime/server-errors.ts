@@ -1,6 +1,6 @@
 /**
- * Remembers the first error inside an embedded server that runs during an operation. The client only sees status 500;
- * this error says why the operation failed.
+ * Captures the first internal error of an embedded server that runs during an operation. The client only sees status
+ * 500, and this error explains why the operation failed.
  */
 import type { Report, ServerEvent } from '../../server/index.ts'
 import type { Observer } from './observer.ts'

@@ -1,7 +1,7 @@
 /**
- * `server.json` says which process runs the embedded server of an environment, and at which address. The file is
- * ignored if that process has ended, or if the file was copied here with its folder: then it describes the server of
- * the original folder. It is also ignored if its address is not on this machine, as in a file that a repository brings.
+ * Reads and writes `server.json`, which records the process and address of an environment's embedded server. The file
+ * is ignored if the process has exited, if it was copied from another folder (it then describes that folder's server),
+ * or if its address is not on this machine (as could happen with a file committed to a repository).
  */
 import { existsSync, realpathSync, rmSync } from 'node:fs'
 import type { ContainerEndpoint } from './container-listener.ts'
@@ -13,17 +13,17 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
 export interface RunningServer {
   readonly pid: number
-  /** `http://127.0.0.1:8200` */
+  /** For example `http://127.0.0.1:8200`. */
   readonly address: string
-  /** The id of its store, which also names the folder with the operator's credentials. */
+  /** The ID of the server's store, which is also the name of the folder with the operator's credentials. */
   readonly storeId: string
-  /** Where containers reach it, if it listens for them. */
+  /** The endpoint for containers, if the server listens for them. */
   readonly containers?: ContainerEndpoint | undefined
 }
 
-/** As it is in the file. */
+/** The contents of `server.json`. */
 interface WrittenServer extends RunningServer {
-  /** The server's folder: `.plenum`, or the one of its environment in `.plenum/environments`. */
+  /** The server's folder: `.plenum`, or its environment's folder in `.plenum/environments`. */
   readonly folder: string
 }
 
@@ -36,7 +36,7 @@ export function removeServerFile(folder: RunFolder): void {
   rmSync(folder.serverFile, { force: true })
 }
 
-/** `undefined` if nothing runs, also if a crash left the file behind. */
+/** Returns the server recorded in `server.json`, or undefined if there is none or its process has exited. */
 export function readServerFile(folder: RunFolder): RunningServer | undefined {
   const written = readWritten(folder)
   if (written === undefined) return undefined
@@ -44,7 +44,10 @@ export function readServerFile(folder: RunFolder): RunningServer | undefined {
   return home === realpathSync(folder.home) && isAlive(server.pid) ? server : undefined
 }
 
-/** The server that was started before its folder was moved here. A copied folder differs: its original still exists. */
+/**
+ * Returns a server that was started before its folder was moved here. If the original folder still exists, it was
+ * copied rather than moved, and the result is undefined.
+ */
 export function readMovedServer(folder: RunFolder): RunningServer | undefined {
   const written = readWritten(folder)
   return written !== undefined && !existsSync(written.folder) && isAlive(written.pid) ? written : undefined
@@ -72,7 +75,10 @@ function isContainerEndpoint(value: unknown): value is ContainerEndpoint {
   return typeof address === 'string' && typeof authority === 'string'
 }
 
-/** Signal 0 only asks whether a process exists. EPERM means that it does, and belongs to another user. */
+/**
+ * Returns whether a process is running. Signal 0 only tests for existence, and EPERM means that the process exists but
+ * belongs to another user.
+ */
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0)
@@ -83,14 +89,13 @@ export function isAlive(pid: number): boolean {
 }
 
 /**
- * A zombie still answers to signals: a process that has ended, but that its parent has not collected. In a container
- * whose first process collects none it stays for good. Without /proc there is no way to know, and the process counts as
- * running.
+ * Returns whether a process has exited but has not been reaped by its parent. A zombie still accepts signals, and it
+ * stays forever in a container whose PID 1 does not reap children. Returns false on systems without /proc.
  */
 function isZombie(pid: number): boolean {
   const file = `/proc/${pid}/stat`
   if (!existsSync(file)) return false
   const stat = readStoredFile(file, MAX_RECORD_SIZE).toString()
-  // The command's name is in parentheses and may hold any character; the state comes after it.
+  // The state follows the command name, which is in parentheses and may contain any character.
   return stat.slice(stat.lastIndexOf(')') + 2).startsWith('Z')
 }

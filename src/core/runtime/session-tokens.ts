@@ -1,8 +1,8 @@
 /**
- * Provides the token of a saved session, and renews it while it is in use.
+ * Provides the token of a saved session and renews it while it is in use.
  *
- * Invariant: Vault decides whether a session is over. Once it is, every request fails with 'login-expired', which no
- * caller can take for a lack of permissions.
+ * Invariant: only Vault decides whether a session has expired. After that, every request fails with 'login-expired', so
+ * callers cannot mistake it for a permission error.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { lookupSelf, staticToken, type TokenProvider, type VaultClient, VaultError } from '../../vault/index.ts'
@@ -12,10 +12,12 @@ import { type Endpoint, openClient } from './endpoint.ts'
 import type { OpenHub } from './open-hub.ts'
 import { NEVER, readSession, type SavedSession, saveSession } from './saved-session.ts'
 
-/** Short, so that a session lasts almost its full time after the last command. */
+/** The renewal interval. It is short so that a session lasts almost its full TTL after the last command. */
 const RENEW_AFTER_MS = 300_000
 
-/** A 403 this soon after Vault accepted the token is due to its policies. */
+/**
+ * A 403 within this time after Vault accepted the token is treated as a permission error rather than an expired login.
+ */
 const CONFIRMED_MS = 10_000
 
 export function sessionTimes(ttlSeconds: number, renewable: boolean): Pick<SavedSession, 'expiresAt' | 'renewAt'> {
@@ -44,10 +46,11 @@ export function sessionTokens(hub: OpenHub, endpoint: Endpoint, saved: SavedSess
       const { leaseSeconds, renewable } = await ask(renewSelf)
       session = { ...session, ...sessionTimes(Math.max(leaseSeconds, 1), renewable) }
       confirmedAt = Date.now()
-      // A logout or another login in the meantime stays.
+      // Do not overwrite a logout or a new login that happened in the meantime.
       if (isStored()) saveSession(hub, endpoint, session)
     } catch (error) {
-      // The token may still work, and so may a session in a read-only home. If not, the caller's request says why.
+      // Ignore a failed renewal or a read-only home folder: the token may still work, and if not, the caller's request
+      // reports why.
       if (!(error instanceof VaultError || (error instanceof Error && 'syscall' in error))) throw error
       isSuspect ||= error instanceof VaultError && error.code === 'vault-denied'
       session = { ...session, renewAt: Date.now() + CONFIRMED_MS }
@@ -55,7 +58,7 @@ export function sessionTokens(hub: OpenHub, endpoint: Endpoint, saved: SavedSess
   }
 
   async function confirm(): Promise<void> {
-    // A command that keeps running picks up a new login.
+    // Reread the session, so that a long-running command picks up a new login.
     if (!isStored()) session = readSession(hub, endpoint) ?? session
     await ask(lookupSelf).catch((cause: unknown) => {
       throw cause instanceof VaultError && cause.code === 'vault-denied' ? expired(hub, session, cause) : cause
@@ -71,7 +74,7 @@ export function sessionTokens(hub: OpenHub, endpoint: Endpoint, saved: SavedSess
 
   return {
     deniedHint:
-      'your login does not allow this: `plenum whoami` lists your roles. Commands that manage the hub need the operator role',
+      'your login does not have permission for this: run `plenum whoami` to list your roles. Commands that manage the hub need the `operator` role',
     async token() {
       if (isSuspect || isDue()) await (checking ??= check().finally(() => (checking = undefined)))
       return session.token

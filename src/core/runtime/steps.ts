@@ -1,6 +1,6 @@
 /**
- * A change of access is a list of steps. All are decided and shown first, and none is taken without a yes. Their order lets
- * the same call finish a change that was interrupted.
+ * Runs an access change as a list of steps. All steps are planned and shown first, and none runs without confirmation.
+ * They are ordered so that rerunning the same command completes an interrupted change.
  */
 import type { Hub } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
@@ -11,9 +11,9 @@ import { withVault } from './with-vault.ts'
 export type PeopleOptions = OperationOptions
 
 export interface AccessOptions extends PeopleOptions {
-  /** Where people open the page. Default: where `plenum ui` listens without options. */
+  /** The URL of the web UI. Default: the default address of `plenum ui`. */
   readonly url?: string | undefined
-  /** Only called if there is a step. `address` is the Vault's. */
+  /** Asks for confirmation. Only called if there is at least one step. `address` is the Vault address. */
   readonly approve: (steps: readonly string[], address: string) => Promise<boolean>
 }
 
@@ -28,7 +28,7 @@ export interface AtVault extends PeopleOptions {
 }
 
 export interface AccessStep {
-  /** Empty if there is nothing to do; the step is then left out. */
+  /** The lines that describe the step. If empty, there is nothing to do and the step is skipped. */
   readonly says: readonly string[]
   take(): Promise<void>
 }

@@ -1,9 +1,10 @@
 /**
- * Decides where a hub keeps its embedded stores: in `.plenum`, or with `store: NAME` in the user's data folder.
+ * Decides where a hub's embedded stores are located: in `.plenum`, or in the user's data folder if `store: NAME` is
+ * set.
  *
- * Invariant: a folder gets the paths of an existing named store only if the user's configuration folder records consent
- * for that folder. The folder that creates the store has it. Any other one, whose plenum.yaml may be a stranger's, gets
- * the paths of its own `.plenum` and an error when it would use them.
+ * Invariant: a folder can use an existing named store only if the user's configuration folder records consent for that
+ * folder. The folder that creates the store gets consent automatically. Any other folder could have an untrusted
+ * plenum.yaml, so it gets the paths of its own `.plenum` and an error when it tries to use them.
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -21,18 +22,27 @@ export interface StoreOwner {
   readonly config: ConfigFolder
 }
 
-/** `folder` is the one in use. `named` is the one that `store` names. */
+/**
+ * The location of a hub's stores. `folder` is the folder in use, and `named` is the folder that the `store` setting
+ * refers to.
+ */
 export type StoreLocation =
   | { readonly kind: 'local'; readonly folder: string }
   | {
-      /** `unmoved`: the key was added to a hub with a store in `.plenum`. `untrusted`: this folder has no consent. */
+      /**
+       * `unmoved` means that `store` was added to a hub whose data is still in `.plenum`. `untrusted` means that this
+       * folder has no consent to use the named store.
+       */
       readonly kind: 'named' | 'unmoved' | 'untrusted'
       readonly folder: string
       readonly name: string
       readonly named: string
     }
 
-/** Writes nothing. @throws {CommandError} if `.plenum` is a link to a named store */
+/**
+ * Returns the location of the hub's stores. Writes nothing.
+ * @throws {CommandError} if `.plenum` is a link to a named store
+ */
 export function locateStores({ hub: { folder, store: name }, config }: StoreOwner): StoreLocation {
   const local = runPath(folder)
   refuseLinks(local, config)
@@ -44,18 +54,18 @@ export function locateStores({ hub: { folder, store: name }, config }: StoreOwne
   return exists ? { kind: 'untrusted', folder: local, name, named } : { kind: 'named', folder: named, name, named }
 }
 
-/** The folders of the embedded servers whose files are below `folder`. */
+/** Returns the folders of all embedded servers under `folder`. */
 export function homesIn(folder: string): string[] {
   const others = join(folder, 'environments')
   return [folder, ...(existsSync(`${others}/`) ? readdirSync(others) : []).map((name) => join(others, name))]
 }
 
-/** `home` is the folder of an embedded server. */
+/** Returns whether the embedded server folder `home` contains a store. */
 export function hasStore(home: string): boolean {
   return ['store.json', 'data.mdb'].some((file) => existsSync(join(home, 'vault', file)))
 }
 
-/** A repository can commit links, which would reach a named store without consent. */
+/** Rejects symlinks into a named store, which a repository could commit to access the store without consent. */
 function refuseLinks(local: string, { namedStores }: ConfigFolder): void {
   if (!existsSync(local) || !existsSync(namedStores)) return
   const root = realPath(namedStores)
@@ -63,18 +73,18 @@ function refuseLinks(local: string, { namedStores }: ConfigFolder): void {
     .flatMap((home) => ['', 'vault', 'vault/data.mdb'].map((path) => join(home, path)))
     .find((path) => isInside(root, realPath(path)))
   if (link !== undefined)
-    throw new CommandError('store-untrusted', `${link} is a link into ${namedStores}`, {
-      hint: 'remove the link, and name the store with `store` in plenum.yaml',
+    throw new CommandError('store-untrusted', `${link} is a symlink into ${namedStores}`, {
+      hint: 'remove the symlink and set `store` in plenum.yaml instead',
     })
 }
 
-/** @throws {CommandError} if plenum.yaml names a store that this folder may not use */
+/** @throws {CommandError} if plenum.yaml specifies a store that this folder is not allowed to use */
 export function requireStoreConsent(owner: StoreOwner): void {
   const location = locateStores(owner)
   if (location.kind !== 'untrusted') return
   throw new CommandError('store-untrusted', describeUntrusted(owner.config, location.name), {
     hint: [
-      'if this is the same hub (moved, a second clone or a worktree), `plenum init` asks to share the store; without a terminal, add --trust',
+      'if this is the same hub (moved, a second clone or a worktree), run `plenum init` to share the store (pass --trust when not running in a terminal)',
       'for a separate, empty store, change `store` in plenum.yaml',
     ].join('\n'),
   })
@@ -82,14 +92,17 @@ export function requireStoreConsent(owner: StoreOwner): void {
 
 export function describeUntrusted(config: ConfigFolder, name: string): string {
   const folders = [...consentsFor(config, name).values()].toSorted()
-  return `plenum.yaml names the store ${name}, which belongs to ${folders.join(', ') || 'another folder'}`
+  return `plenum.yaml specifies the store ${name}, which belongs to ${folders.join(', ') || 'another folder'}`
 }
 
 export function allowStore({ hub, config }: StoreOwner, name: string): void {
   recordConsent(config, requestOf(hub.folder, name), new Date())
 }
 
-/** Call it before the folder of a named store is created. Consent to an earlier store of this name does not carry over. */
+/**
+ * Grants this folder consent for a new named store, and removes other folders' consent for an earlier store with the
+ * same name. Call this before creating the store's folder.
+ */
 export function claimStore(owner: StoreOwner, name: string): void {
   for (const [file, folder] of consentsFor(owner.config, name))
     if (folder !== realPath(owner.hub.folder)) rmSync(file, { force: true })
@@ -112,7 +125,7 @@ export function prepareHome(owner: StoreOwner & { readonly run: RunFolder }): vo
   makePrivateFolder(owner.run.home)
 }
 
-/** The folders that may use the store, by the file of their consent. */
+/** Returns the folders that may use the store, keyed by the path of their consent file. */
 function consentsFor(config: ConfigFolder, name: string): Map<string, string> {
   const all = [...readConsents(config)]
   return new Map(all.flatMap(([file, { folder, target }]) => (target === targetOf(name) ? [[file, folder]] : [])))

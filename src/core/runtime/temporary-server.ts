@@ -1,10 +1,16 @@
-/** Marks an embedded server that runs for one command only, so that `plenum up` does not report it as the hub's. */
+/**
+ * Marks an embedded server as running for one command only, so that `plenum up` does not report it as the hub's regular
+ * server.
+ */
 import { join } from 'node:path'
 import { acquireLock, isLocked } from '../../server/storage/lock.ts'
 import type { Embedded } from './embedded.ts'
 import type { OpenHub } from './open-hub.ts'
 
-/** Only the process that has the store open gets here, so the mark is free. */
+/**
+ * Marks the server as temporary until it is closed. The lock is always free, because only the process that has the
+ * store open calls this.
+ */
 export function asTemporary(hub: OpenHub, embedded: Embedded): Embedded {
   const lock = acquireLock(markOf(hub))
   return {

@@ -1,6 +1,6 @@
 /**
- * Makes commands take turns on a stopped embedded server. The command whose turn it is may start the server for its own
- * work, issue credentials and stop it again, so no other command may rely on that server meanwhile.
+ * Serializes commands that use a stopped embedded server. The command that holds the lock (its "turn") may start the
+ * server, issue credentials and stop it again, so other commands must not rely on that server in the meantime.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { join } from 'node:path'
@@ -17,31 +17,34 @@ export interface Waiting {
   readonly signal?: AbortSignal | undefined
 }
 
-/** How long another command may take to apply a large hub. */
+/** How long to wait for the lock. Long enough for another command to apply a large hub. */
 const TURN_MS = 300_000
-/** A shorter wait is not mentioned. */
+/** How long to wait for the lock before telling the user. */
 const QUIET_MS = 3000
 const POLL_MS = 25
 
-/** The turns of the calling work, by lock file, so that nested work does not wait for itself. */
+/** The locks held in the current async context, keyed by lock file, so that nested calls do not deadlock. */
 const turns = new AsyncLocalStorage<ReadonlyMap<string, { isOver: boolean }>>()
 
-/** Writes nothing. */
+/** Returns whether another command holds the store's lock. Writes nothing. */
 export function isOthersTurn(hub: OpenHub): boolean {
   return !isOwnTurn(hub) && isLocked(lockOf(hub))
 }
 
-/** Whether a command is waiting for its turn. */
+/** Returns whether a command is waiting for the store's lock. */
 export function isTurnWanted(hub: OpenHub): boolean {
   return isLocked(wantedMarkOf(hub))
 }
 
-/** For commands that move a stopped server's files. @throws {CommandError} if the store stays in use */
+/**
+ * Waits until no other command holds the store's lock. For commands that move a stopped server's files.
+ * @throws {CommandError} if the wait times out
+ */
 export async function waitForOthersTurn(hub: OpenHub, waiting: Waiting): Promise<void> {
   if (isOthersTurn(hub)) await inTurn(hub, waiting, async () => undefined)
 }
 
-/** @throws {CommandError} if the turn does not come in time */
+/** Runs `work` while holding the store's lock. @throws {CommandError} if waiting for the lock times out */
 export async function inTurn<T>(hub: OpenHub, waiting: Waiting, work: () => Promise<T>): Promise<T> {
   if (isOwnTurn(hub)) return work()
   waiting.signal?.throwIfAborted()
@@ -56,7 +59,10 @@ export async function inTurn<T>(hub: OpenHub, waiting: Waiting, work: () => Prom
   }
 }
 
-/** The mark tells `plenum ui`, which could keep its turn, to end it. One waiting command at a time holds the mark. */
+/**
+ * Waits for the lock while holding `waiting.lock`, which tells `plenum ui` to release the store. Only one waiting
+ * command holds that file at a time.
+ */
 async function waitMarked(hub: OpenHub, waiting: Waiting): Promise<Lock> {
   let mark: Lock | undefined
   try {
@@ -74,7 +80,7 @@ async function waitForLock(path: string, { observer, signal }: Waiting, beforeTr
     })
   const soon = await wait(QUIET_MS)
   if (soon !== undefined) return soon
-  const hint = 'it may be waiting for an answer in another terminal'
+  const hint = 'the other command may be waiting for input in another terminal'
   warn(observer, 'waiting for another plenum command that is using the store', hint)
   const lock = await wait(TURN_MS)
   if (lock !== undefined) return lock

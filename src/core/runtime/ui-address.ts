@@ -1,24 +1,24 @@
 /**
- * Decides where the page listens and under which address it is opened. Pure.
+ * Determines the listen address and the URL of the web UI. Pure.
  *
- * Invariant: passwords and tokens never cross a network in plain HTTP.
+ * Invariant: passwords and tokens never cross a network over plain HTTP.
  */
 import { isLoopback } from './endpoint.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 
 const UI_PORT = 8190
-/** Where `plenum ui` is when it gets no options. */
+/** The URL of `plenum ui` when it runs without options. */
 export const DEFAULT_ORIGIN: string = `http://127.0.0.1:${UI_PORT}`
 
 export interface PlaceOptions {
-  /** Default 127.0.0.1. */
+  /** The address to listen on. Default 127.0.0.1. */
   readonly host?: string | undefined
-  /** Default 8190; 0 picks a free one. */
+  /** The port to listen on. Default 8190. 0 picks a free port. */
   readonly port?: number | undefined
-  /** Paths of PEM files. */
+  /** The paths of the TLS certificate and key, in PEM format. */
   readonly tlsCert?: string | undefined
   readonly tlsKey?: string | undefined
-  /** The https address under which others open the page. With it nobody is signed in by hand-over. */
+  /** The public https URL of the web UI. Setting it disables automatic sign-in with the command line's login. */
   readonly url?: string | undefined
 }
 
@@ -26,44 +26,47 @@ export interface UiAddress {
   readonly host: string
   readonly port: number
   readonly tls: { readonly cert: string; readonly key: string } | undefined
-  /** Undefined for a page that serves this machine alone. */
+  /** The public origin of the web UI. Undefined if it only serves this machine. */
   readonly publicOrigin: string | undefined
 }
 
 /** @throws {CommandError} */
 export function placeOf({ host = '127.0.0.1', port = UI_PORT, tlsCert, tlsKey, url }: PlaceOptions): UiAddress {
   if ((tlsCert === undefined) !== (tlsKey === undefined))
-    throw wrongCall('--tls-cert and --tls-key go together', 'give both')
+    throw wrongCall('--tls-cert and --tls-key must be used together', 'pass both options')
   const tls = tlsCert === undefined || tlsKey === undefined ? undefined : { cert: tlsCert, key: tlsKey }
   const plain = `http://${inUrl(host)}`
   if (tls === undefined && !(URL.canParse(plain) && isLoopback(plain)))
-    throw needsTls(
-      `on ${host}`,
-      'give --tls-cert, --tls-key and --url; or listen on 127.0.0.1 behind a proxy that has TLS',
-    )
+    throw needsTls(`on ${host}`, 'pass --tls-cert, --tls-key and --url, or listen on 127.0.0.1 behind a TLS proxy')
   if (tls !== undefined && url === undefined)
-    throw wrongCall(
-      'the page needs to know the address under which people open it',
-      'add --url https://plenum.example.com',
-    )
+    throw wrongCall('serving the web UI over TLS requires its public URL', 'pass --url https://plenum.example.com')
   const publicOrigin = url === undefined ? undefined : originOf(url)
   if (publicOrigin?.startsWith('http:') === true)
-    throw wrongCall('--url is the https address of a page for others', 'leave it out for a page on this machine')
+    throw wrongCall(
+      '--url must be the public https address of the web UI',
+      'omit --url to use the web UI on this machine only',
+    )
   return { host, port, tls, publicOrigin }
 }
 
-/** The origins that the page answers to, once its port is known. People are told the first. */
+/** Returns the origins that the web UI accepts, given its actual port. The first one is shown to users. */
 export function originsOf({ host, publicOrigin }: UiAddress, port: number): [string, ...string[]] {
   const at = (name: string): string => new URL(`http://${name}:${port}`).origin
   return publicOrigin === undefined ? [at(inUrl(host)), at('localhost')] : [publicOrigin]
 }
 
-/** Checks the address of a page as somebody typed it, with or without `/ui/`. @throws {CommandError} */
+/**
+ * Validates a web UI address entered by the user, with or without `/ui/`, and returns its origin.
+ * @throws {CommandError}
+ */
 export function originOf(text: string): string {
   const url = /^https?:\/\//.test(text) && URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !['/', '/ui', '/ui/'].some((path) => url.href === `${url.origin}${path}`))
-    throw wrongCall('--url is not the address of a page', 'write it without a path, as in https://plenum.example.com')
-  if (url.protocol === 'http:' && !isLoopback(text)) throw needsTls(`at ${url.origin}`, 'give an https address')
+    throw wrongCall(
+      '--url is not a valid web UI address',
+      'use an address without a path, such as https://plenum.example.com',
+    )
+  if (url.protocol === 'http:' && !isLoopback(text)) throw needsTls(`at ${url.origin}`, 'use an https address')
   return url.origin
 }
 
@@ -72,6 +75,6 @@ function inUrl(host: string): string {
 }
 
 function needsTls(where: string, hint: string): CommandError {
-  const message = `${where} passwords and tokens would cross the network in plain HTTP`
+  const message = `the web UI ${where} requires TLS: passwords and tokens would cross the network in plaintext`
   return new CommandError('ui-needs-tls', message, { hint, status: 2 })
 }

@@ -1,4 +1,4 @@
-/** Describes what plenum.yaml makes Plenum send to which Vault, and requires the user's consent to it. */
+/** Describes which credentials plenum.yaml would send to which Vault, and requires the user's consent. */
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { isInside } from '../../base/system/programs.ts'
@@ -16,7 +16,7 @@ export function vaultRequest({ hub, target, files }: OpenHub, addresses: readonl
     kind: 'server',
     target: `Vault at ${addresses.toSorted().join(', ')}`,
     sends: ['your Vault token', ...(remote === undefined ? [] : declaredCredentials(remote, hub.folder))],
-    // The CA decides who can answer at that address.
+    // Include the CA, because it determines which servers are trusted at that address.
     detail: remote?.caCert === undefined ? undefined : files.read(remote.caCert)?.toString(),
   }
 }
@@ -26,13 +26,13 @@ export async function requireVaultConsent({ consent }: ConsentOptions, request: 
   if (consent === undefined || (await consent.obtain(request))) return
   throw new CommandError(
     'address-untrusted',
-    `did not connect to ${visible(request.target)}: you have not accepted it for this folder`,
+    `did not connect to ${visible(request.target)}: you have not trusted this server for this folder`,
     { hint: TRUST_HINT },
   )
 }
 
 function declaredCredentials({ auth, clientCert, airflowAuth, teamAuth }: RemoteTarget, folder: string): string[] {
-  // A link in the repository can point to any file of the user's.
+  // Show the real path, because a symlink in the repository can point to any of the user's files.
   const real = (path: string): string => (isInside(folder, path) ? realPath(path) : path)
   const nameOf = (reference: Reference): string[] => {
     if (reference.kind === 'env') return [`the variable ${reference.name}`]

@@ -1,6 +1,6 @@
 /**
- * Runs work that needs a hub's Vault. If the environment's embedded server does not run, it is started for this work
- * and stopped afterwards. Work that only reads gets a copy of the store in memory instead, which needs no port.
+ * Runs work that needs a hub's Vault. If the environment's embedded server is not running, it is started for the work
+ * and stopped afterwards. Read-only work uses an in-memory copy of the store instead, which needs no port.
  */
 import { existsSync } from 'node:fs'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -22,44 +22,47 @@ import { withClient } from '../../vault/with-client.ts'
 
 export interface VaultWork<T> {
   readonly hub: OpenHub
-  /** The port of the embedded server, when it has to be started. Default: where it listened before, if that is free. */
+  /** The port to use if the embedded server must be started. Default: its previous port, if that is free. */
   readonly port?: number | undefined
   readonly observer: Observer
-  /** Ends the wait for another command that uses a stopped server's store. */
+  /** Cancels waiting for another command that is using a stopped server's store. */
   readonly signal?: AbortSignal | undefined
   /**
-   * Refuses to begin with an empty store. `unless-new` allows it in a hub made by `init` that has no other Vault, where
-   * the work may be one of the first commands.
+   * Fails instead of starting with an empty store. `unless-new` allows an empty store in a hub that was created by
+   * `init` and has no other Vault, because this may be one of its first commands.
    */
   readonly needsStore?: 'always' | 'unless-new' | undefined
-  /** The work only reads, and writes nothing to Vault. Default false. */
+  /** Set if the work does not write to Vault. Default false. */
   readonly isLook?: boolean | undefined
   /** Runs before the work, if the embedded server was started for it. */
   readonly prepare?: ((client: VaultClient) => Promise<void>) | undefined
-  /** Who logs in to a server that runs already. Default: the operator. */
+  /** The role to log in as if the server is already running. Default: the operator. */
   readonly as?: Job | undefined
-  /** Makes the client for such a server instead of `connect`. */
+  /** Creates the client for a server that is already running, instead of `connect`. */
   readonly enter?: ((endpoint: Endpoint) => VaultClient | undefined) | undefined
-  /** Has the `VAULT_*` variables that count. Default: the hub's. */
+  /** The environment to read the `VAULT_*` variables from. Default: the hub's environment variables. */
   readonly env?: NodeJS.ProcessEnv
   readonly work: (endpoint: Endpoint, client: VaultClient) => Promise<T>
 }
 
 export async function withVault<T>(options: VaultWork<T>): Promise<T> {
   const { hub, observer, env, isLook = false } = options
-  // Work on a server that is started here runs as root.
+  // Never start a server on another user's behalf, because the work would then run as root.
   if (hub.onlyToken !== undefined) return onRunning(options)
-  // A server that runs in another command's turn may stop at any moment.
+  // Do not use a server that runs while another command holds the lock, because it may stop at any moment.
   const isServed = !usesEmbedded(hub, env) || (!isOthersTurn(hub) && !(await mustStart(options)))
   if (isServed) return onRunning(options)
   if (!isOthersTurn(hub)) requireStore(options)
   if (isLook) return onStarted(options)
-  // Before the turn creates folders in place of a store that has vanished.
+  // Check for a missing store now, because taking the lock creates new folders in its place.
   if (findMissingStore(hub)?.isError === true) checkStore(hub, observer)
   return inTurn(hub, options, async () => ((await mustStart(options)) ? onStarted(options) : onRunning(options)))
 }
 
-/** Not if VAULT_ADDR is set, because then every command but `up` uses that Vault. */
+/**
+ * Returns whether the command uses the embedded server. If VAULT_ADDR is set, every command except `up` uses that Vault
+ * instead.
+ */
 export function usesEmbedded(hub: OpenHub, { VAULT_ADDR = '' }: NodeJS.ProcessEnv = hub.env.all()): boolean {
   return hub.target.kind === 'embedded' && VAULT_ADDR === ''
 }
@@ -94,7 +97,10 @@ async function doWork<T>({ hub, work, observer }: VaultWork<T>, endpoint: Endpoi
   }
 }
 
-/** In a pipeline that forgets `-e`, the work would succeed on a new, empty store that nobody reads. */
+/**
+ * Throws if the work needs an existing store and there is none. Otherwise a pipeline that forgets `-e` would succeed
+ * against a new, empty store that nothing reads.
+ */
 function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknown>, 'work'>): void {
   if (needsStore === undefined || existsSync(open.run.vault) || open.environment !== open.stores.first) return
   const isNamed = open.hub.store !== undefined
@@ -103,21 +109,25 @@ function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknow
   checkStore(open, observer)
   const { message, hint } = notRunning(open)
   const hints = [
-    isNamed ? 'nothing is stored on this machine yet: begin with `plenum add`, `plenum run` or `plenum up`' : hint,
-    ...(others.length === 0 ? [] : [`for another environment, add ${others.join(' or ')}`]),
+    isNamed ? 'nothing is stored on this machine yet: start with `plenum add`, `plenum run` or `plenum up`' : hint,
+    ...(others.length === 0 ? [] : [`to use another environment, pass ${others.join(' or ')}`]),
   ]
   throw new CommandError('embedded-not-running', message, { hint: hints.join('\n') })
 }
 
-/** For checks of what Airflow gets, which would pass on a server that Airflow cannot reach. @throws {CommandError} */
+/**
+ * Throws if the embedded server is stopped, or warns if it only runs on demand. Without this, checks of Airflow's
+ * lookups would pass against a server that Airflow cannot reach.
+ * @throws {CommandError}
+ */
 export async function checkServing(hub: OpenHub, observer: Observer): Promise<void> {
   if (!(await mustStart({ hub }))) return
   requireStoreConsent(hub)
   if (!isOnDemand(hub)) throw notRunning(hub)
   warn(
     observer,
-    'the embedded server is not running, so this checks its store',
-    'Airflow can read it only under `plenum run` or after `plenum up`',
+    'the embedded server is not running, so its store is checked directly',
+    'Airflow can read secrets only while `plenum run` or `plenum up` is running the server',
   )
 }
 

@@ -1,6 +1,6 @@
 /**
- * Collects the entries that a command changes, and adds them to their projects' change lists when its work ends. That
- * costs two requests for each project, however many entries were written.
+ * Collects the entries that a command changes and adds them to their projects' change lists when the command finishes.
+ * This takes two requests per project, regardless of the number of entries.
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -13,10 +13,13 @@ import { kvMount } from '../../vault/kv2-mount.ts'
 import { locate, placesOf } from '../apply/locate.ts'
 import { type Observer, warn } from './observer.ts'
 
-/** The work may have ended because Vault is unavailable, and its report must not wait long. */
+/**
+ * Kept short, because the command may have failed due to an unavailable Vault and its error report should not be
+ * delayed.
+ */
 const TIMEOUT_MS = 5000
 
-/** The project of each path, if the writer knew it. */
+/** The paths written through each client, mapped to their project if the writer knew it. */
 const written = new WeakMap<VaultClient, Map<string, string | undefined>>()
 
 export function addWritten(client: VaultClient, path: string, project?: string): void {
@@ -24,12 +27,15 @@ export function addWritten(client: VaultClient, path: string, project?: string):
   written.set(client, paths.set(path, project ?? paths.get(path)))
 }
 
-/** A change list is only a hint, so a request that fails is not an error. Never throws, because it runs after the work. */
+/**
+ * Adds the entries written through `client` to the change lists. Never throws, because the command's work is already
+ * done and a change list is only a hint.
+ */
 export async function noteWritten(hub: Hub, client: VaultClient, observer: Observer): Promise<void> {
   const paths = written.get(client)
   if (paths === undefined) return
   written.delete(client)
-  // Commands that only read need not load the store.
+  // Imported lazily, so that read-only commands do not load the store module.
   const { noteChanges } = await import('../store/index.ts')
   const signal = AbortSignal.timeout(TIMEOUT_MS)
   const kv = kvMount(client, hub.vault.mount, { signal })
@@ -43,11 +49,11 @@ export async function noteWritten(hub: Hub, client: VaultClient, observer: Obser
     )
   } catch (error) {
     const [problem] = describeFailure(error).problems
-    if (!signal.aborted) warn(observer, `the change lists for the web UI were not written: ${problem?.message}`)
+    if (!signal.aborted) warn(observer, `could not update the change lists for the web UI: ${problem?.message}`)
   }
 }
 
-/** Leaves out copies, which no list shows. */
+/** Groups the written paths by change list. Skips copies, because they do not appear in any list. */
 function byChangeList(hub: Hub, paths: ReadonlyMap<string, string | undefined>) {
   const declared = new Map(hub.entries.map(({ path, project }) => [path, project]))
   const copies = new Set(hub.entries.flatMap((entry) => entry.copies ?? []))

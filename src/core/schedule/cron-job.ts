@@ -1,4 +1,4 @@
-/** Makes the Kubernetes objects that run one command on a schedule, at the Pod Security level `restricted`. Pure. */
+/** Generates the Kubernetes objects that run a command on a schedule, at the `restricted` Pod Security level. Pure. */
 import { isUtf8 } from 'node:buffer'
 import { parseAllDocuments } from 'yaml'
 import { z } from 'zod'
@@ -13,24 +13,27 @@ import type { Timer } from './timer.ts'
 export const HUB_FOLDER = '/hub'
 export const HUB_CLAIM = 'plenum-hub'
 
-/** What a pod gets in place of the hub's folder. Paths are relative to that folder. */
+/** The files that a pod gets instead of the hub's folder. Paths are relative to that folder. */
 export interface HubCopy {
-  /** They hold no secret, and go into a ConfigMap. */
+  /** The files for the ConfigMap. They contain no secrets. */
   readonly files: ReadonlyMap<string, Buffer>
-  /** The folder of an AppRole's two files, which come from the Secret `loginSecret(name)`. Default: there is none. */
+  /**
+   * The folder for the AppRole's `role_id` and `secret_id`, which are mounted from the Secret `loginSecret(name)`.
+   * Default: none.
+   */
   readonly credentials?: string | undefined
 }
 
 export interface CronJob extends Pick<Timer, 'name' | 'summary' | 'every' | 'args' | 'env'> {
-  /** It has `plenum` on its PATH. */
+  /** The container image. It must have `plenum` on its PATH. */
   readonly image: string
-  /** Default: the one that kubectl uses. */
+  /** The Kubernetes namespace. Default: kubectl's current namespace. */
   readonly namespace?: string | undefined
-  /** Default: the hub's folder comes from `HUB_CLAIM`. */
+  /** A copy of the hub's files. If omitted, the hub's folder is mounted from `HUB_CLAIM`. */
   readonly hub?: HubCopy | undefined
-  /** It logs in with a service account of its own name. Default: it has no token. */
+  /** If set, the job logs in with a service account named after the job. Otherwise the pod has no token. */
   readonly account?: { readonly audience: string | undefined } | undefined
-  /** The absolute path of a folder that gets a claim of its own. Default: none. */
+  /** The absolute path of an output folder that gets its own volume claim. Default: none. */
   readonly output?: string | undefined
 }
 
@@ -38,7 +41,10 @@ export function loginSecret(name: string): string {
   return `${name}-login`
 }
 
-/** The texts by their file names. The claim has its own file, so that deleting the job's objects keeps its data. */
+/**
+ * Returns the manifests, keyed by file name. The volume claim is in a separate file, so that deleting the job's other
+ * objects keeps its data.
+ */
 export function cronJobFiles(job: CronJob): Record<string, string> {
   const { name, namespace, summary, every, hub, account, output } = job
   const object = (apiVersion: string, kind: string, rest: Readonly<Record<string, Json>>): string =>
@@ -52,14 +58,14 @@ export function cronJobFiles(job: CronJob): Record<string, string> {
     }),
   ]
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } }
-  const claim = `# Deleting this claim deletes what the job has stored.\n${object('v1', 'PersistentVolumeClaim', { spec })}`
+  const claim = `# Deleting this claim deletes all data that the job has stored.\n${object('v1', 'PersistentVolumeClaim', { spec })}`
   return {
     ...(output && { [`${name}-volume.yaml`]: claim }),
     [`${name}.yaml`]: `# ${summary}\n${objects.join('---\n')}`,
   }
 }
 
-/** The group of the image's user. A new volume belongs to root, and is writable only through this group. */
+/** The group ID of the image's user. A new volume is owned by root and is writable only through this group. */
 const GROUP = 1000
 
 function podOf({ name, image, args, env, hub, account, output }: CronJob): Json {
@@ -93,14 +99,15 @@ function podOf({ name, image, args, env, hub, account, output }: CronJob): Json 
     restartPolicy: 'Never',
     ...(account && { serviceAccountName: name }),
     automountServiceAccountToken: false,
-    // It would also open the private files on the hub's claim to the group.
+    // Set `fsGroup` only if the hub's claim is not mounted, because it would give the group access to that claim's
+    // private files.
     ...(output && hub && { securityContext: { fsGroup: GROUP, fsGroupChangePolicy: 'OnRootMismatch' } }),
     containers: [container],
     volumes: volumes.map((one) => ({ name: one.name, ...one.source })),
   }
 }
 
-/** Kubernetes would put a variable in the place of `$(NAME)`. */
+/** Escapes `$`, so that Kubernetes does not expand `$(NAME)`. */
 function unexpanded(text: string): string {
   return text.replaceAll('$', () => '$$')
 }
@@ -118,7 +125,10 @@ const COPY = z.object({
   binaryData: z.record(z.string(), z.string()).default({}),
 })
 
-/** Reads a manifest's ConfigMap, and gives its file at a path. Undefined if the text has no ConfigMap. */
+/**
+ * Parses a manifest's ConfigMap and returns a function that looks up a file by path. Returns undefined if the manifest
+ * has no ConfigMap.
+ */
 export function copyIn(manifest: string): ((path: string) => Buffer | undefined) | undefined {
   const documents = parseAllDocuments(manifest, { version: '1.1' }).filter(({ errors }) => errors.length === 0)
   const [copy] = documents.flatMap((one) => COPY.safeParse(one.toJS()).data ?? [])
@@ -132,7 +142,10 @@ export function copyIn(manifest: string): ((path: string) => Buffer | undefined)
   }
 }
 
-/** A key has no slash and few other characters. Its number keeps it unique. */
+/**
+ * Converts a path to a ConfigMap key, which allows no slashes and few special characters. The index prefix keeps
+ * converted keys unique.
+ */
 function keyOf(path: string, index: number): string {
   return /^[a-z][\w.-]*$/i.test(path) ? path : `${index}-${path.replaceAll(/[^\w.-]/g, '_').slice(-200)}`
 }

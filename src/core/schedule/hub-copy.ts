@@ -1,4 +1,4 @@
-/** Collects what a CronJob reads in the hub's folder, so that a ConfigMap can take the place of that folder. */
+/** Collects the files that a CronJob reads from the hub's folder, so that a ConfigMap can replace the folder. */
 import { relative, sep } from 'node:path'
 import { isInside } from '../../base/system/programs.ts'
 import { readStoredFile } from '../../base/text/index.ts'
@@ -8,30 +8,34 @@ import { locateVault } from '../runtime/endpoint.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { HUB_FOLDER } from './cron-job.ts'
 
-/** `kubectl apply` copies an object into an annotation, which holds 256 KiB. JSON and base64 need some room. */
+/**
+ * `kubectl apply` copies each object into an annotation that is limited to 256 KiB. This limit leaves room for JSON and
+ * base64 overhead.
+ */
 const MAX_SIZE = 180_000
 
-/** Below the hub's folder, where no file of the user's is. */
+/** The location of extra files in the hub's folder, chosen so that they cannot collide with the user's files. */
 const EXTRAS = '.plenum/job'
 
 export const CA_COPY: string = `${EXTRAS}/ca.pem`
 
-/** plenum.yaml and the projects' files, by their paths in the hub's folder. */
+/** Returns plenum.yaml and the project files, keyed by their path relative to the hub's folder. */
 export function declaredFiles(hub: Hub): Map<string, string> {
   const files = [hub.file, ...hub.projects.flatMap(({ file }) => file ?? [])]
   return new Map(files.map((file) => [relative(hub.folder, file).replaceAll(sep, '/'), file]))
 }
 
 export interface CopiedHub {
-  /** By their paths in the hub's folder. */
+  /** The file contents, keyed by path relative to the hub's folder. */
   readonly files: ReadonlyMap<string, Buffer>
-  /** The command line, with the paths that the pod has. */
+  /** The command's arguments, with paths rewritten for the pod. */
   readonly args: readonly string[]
   readonly env: Readonly<Record<string, string>>
 }
 
 /**
- * `recipients` are the files of public keys that `--recipient` names. Returns the reason if the job needs the folder itself.
+ * Collects the files, arguments and variables for a ConfigMap copy of the hub. `recipients` are the public key files
+ * passed with `--recipient`. If the job needs the real folder instead, returns the reason as a string.
  * @throws {CommandError}
  */
 export async function copyHub(
@@ -40,17 +44,17 @@ export async function copyHub(
   recipients: readonly string[],
 ): Promise<CopiedHub | string> {
   const { hub, target } = open
-  if (target.kind === 'embedded') return 'it has the embedded store'
+  if (target.kind === 'embedded') return 'the folder contains the embedded store'
   if (target.clientKey !== undefined) return 'the job needs the key of a client certificate'
   const declared = [...declaredFiles(hub)]
-  if (!declared.every(([, file]) => isInside(hub.folder, file))) return "a project's file is outside that folder"
+  if (!declared.every(([, file]) => isInside(hub.folder, file))) return "a project's file is outside the folder"
   const files = new Map(declared.map(([path, file]) => [path, readStoredFile(file)]))
   const keys = new Map(recipients.map((file, index) => [file, `${EXTRAS}/recipient-${index + 1}`]))
   for (const [file, path] of keys) files.set(path, readStoredFile(file))
   const ca = certificatesIn((await locateVault(open)).connection.caCert)
   if (ca !== undefined) files.set(CA_COPY, Buffer.from(`${ca}\n`))
   if ([...files.values()].reduce((sum, { length }) => sum + length, 0) > MAX_SIZE)
-    return 'its files are too large for a ConfigMap'
+    return "the hub's files are too large for a ConfigMap"
   const words = args.flatMap((word) => /^(--hub|--recipient)=(.*)$/.exec(word)?.slice(1) ?? word)
   return {
     files,

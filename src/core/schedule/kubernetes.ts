@@ -1,8 +1,9 @@
 /**
  * Decides how a CronJob gets the hub's files, how it logs in, and where it writes.
  *
- * Without a namespace it has the hub's whole folder from a claim, and logs in with what is there. With one, a role can be
- * bound to its service account, and it gets a ConfigMap unless it needs the folder itself.
+ * Without a namespace, the job mounts the hub's whole folder from a volume claim and logs in with the credentials in
+ * it. With a namespace, a role can be bound to the job's service account, and the job gets a ConfigMap unless it needs
+ * the real folder.
  */
 import { posix, relative, resolve, sep } from 'node:path'
 import { POD_FILES, shellQuote } from '../../airflow/index.ts'
@@ -17,13 +18,15 @@ import { copyHub } from './hub-copy.ts'
 import { requireTimerLogin, type TimerLogin } from './login.ts'
 import type { Timer } from './timer.ts'
 
-/** What a command's pod needs besides plenum.yaml. */
+/** A command's requirements for its pod, in addition to plenum.yaml. */
 export interface PodNeeds {
-  /** Why it needs the hub's folder itself, as a clause: `the job renews the credentials in it`. Default: it does not. */
+  /**
+   * Set if the job needs the real hub folder. The value is the reason, as a clause that follows "because" in a message.
+   */
   readonly folder?: string | undefined
-  /** The folder that it writes to, as on its command line. Default: none. */
+  /** The folder that the job writes to, as passed on the command line. Default: none. */
   readonly output?: string | undefined
-  /** The files that `--recipient` names. Default: none. */
+  /** The files passed with `--recipient`. Default: none. */
   readonly recipients?: readonly string[] | undefined
 }
 
@@ -35,17 +38,21 @@ export interface KubernetesJob extends Timer {
 }
 
 export interface PlannedFiles {
-  /** By their file names. */
+  /** The file contents, keyed by file name. */
   readonly texts: Readonly<Record<string, string>>
-  /** What the job still needs in order to log in. */
+  /** A warning about credentials that the job still needs. */
   readonly warning: string | undefined
   readonly notes: readonly string[]
 }
 
-/** Sets the job's login up, once nothing is wrong with the command line. @throws {CommandError | VaultError} */
+/**
+ * Validates the options, sets up the job's login, and returns the CronJob's manifests.
+ * @throws {CommandError | VaultError}
+ */
 export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Observer): Promise<PlannedFiles> {
   const { name, image, namespace, login, pod = {} } = job
-  if (!image) throw wrongCall('a CronJob needs --image', "build one from Plenum's Dockerfile (see docs/image.md)")
+  if (!image)
+    throw wrongCall('a CronJob requires --image', "build an image from Plenum's Dockerfile (see docs/image.md)")
   const output = pod.output === undefined ? undefined : ownVolumeAt(pod.output)
   const account = accountOf(hub, job, observer)
   // `--trust` writes to the configuration folder, which is read-only in the pod.
@@ -67,23 +74,23 @@ export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Ob
   if (missing.length > 0)
     warn(
       observer,
-      `the job does not get ${missing.join(', ')} from this shell`,
-      `set what it needs in the Secret ${name}`,
+      `the job does not inherit ${missing.join(', ')} from this shell`,
+      `set any variables that the job needs in the Secret ${name}`,
     )
   const notes = [
     copy === undefined
-      ? `the job takes the hub's folder from the claim ${HUB_CLAIM}${typeof copied === 'string' ? `, because ${copied}` : ''}`
-      : 'the job has a copy of plenum.yaml: after a change, run this command and apply its files again',
+      ? `the job mounts the hub's folder from the volume claim ${HUB_CLAIM}${typeof copied === 'string' ? `, because ${copied}` : ''}`
+      : 'the job uses a copy of plenum.yaml: after changing the file, run this command again and apply the manifests',
     ...(output === undefined
       ? []
-      : [`${output} is on the new claim ${name}${copy ? '' : ", which the image's user has to be able to write to"}`]),
-    ...(account === undefined ? [] : [`it logs in with the service account ${name}, at auth/${account.mount}`]),
+      : [`${output} is on the new volume claim ${name}${copy ? '' : ", which must be writable by the image's user"}`]),
+    ...(account === undefined ? [] : [`the job logs in at auth/${account.mount} with the service account ${name}`]),
     ...(held === undefined
       ? []
       : [
-          `create its login, and again after each renewal:\n  kubectl -n ${namespace} create secret generic ${loginSecret(name)} ${[held.roleId, held.secretId].map((file) => `--from-file ${shellQuote(shown(file))}`).join(' ')} --dry-run=client -o yaml | kubectl apply --server-side --force-conflicts -f -`,
+          `create the job's login Secret now, and again after each credential renewal:\n  kubectl -n ${namespace} create secret generic ${loginSecret(name)} ${[held.roleId, held.secretId].map((file) => `--from-file ${shellQuote(shown(file))}`).join(' ')} --dry-run=client -o yaml | kubectl apply --server-side --force-conflicts -f -`,
         ]),
-    `it takes secret variables, if it needs any, from the Secret ${name}`,
+    `if the job needs secret environment variables, put them in the Secret ${name}`,
   ]
   return {
     texts: cronJobFiles({
@@ -100,7 +107,7 @@ export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Ob
   }
 }
 
-/** Whether a variable of this shell only says what plenum.yaml says too. */
+/** Returns whether an environment variable has the same value as the corresponding setting in plenum.yaml. */
 function repeatsTarget({ target }: OpenHub, variable: string, value: string): boolean {
   if (target.kind === 'embedded') return false
   if (variable === 'VAULT_ADDR') return [target.address, ...target.otherAddresses].includes(value.replace(/\/+$/, ''))
@@ -108,7 +115,7 @@ function repeatsTarget({ target }: OpenHub, variable: string, value: string): bo
   return variable === 'VAULT_NAMESPACE' && value === target.namespace
 }
 
-/** The image's own folders, and the pod's other volumes. A volume there would hide them. */
+/** Folders used by the image or by the pod's other volumes. Mounting a volume there would hide their contents. */
 const TAKEN = [
   '/bin',
   '/dev',
@@ -123,13 +130,19 @@ const TAKEN = [
   POD_FILES.folder,
 ]
 
-/** Undefined for a folder on the hub's claim. @throws {CommandError} */
+/**
+ * Returns the mount path for the job's output volume, or undefined if the folder is inside the hub's folder.
+ * @throws {CommandError}
+ */
 function ownVolumeAt(given: string): string | undefined {
   const path = posix.resolve(HUB_FOLDER, given)
   const isWithin = (folder: string, one: string): boolean => `${one}/`.startsWith(posix.join(folder, '/'))
   if (isWithin(HUB_FOLDER, path)) return undefined
   if (path === '/tmp' || path.includes(':') || TAKEN.some((one) => isWithin(one, path) || isWithin(path, one)))
-    throw wrongCall(`a CronJob cannot have a volume at ${path}`, 'choose another folder, such as /var/backups/plenum')
+    throw wrongCall(
+      `cannot mount the CronJob's volume at ${path}`,
+      'choose another folder, such as /var/backups/plenum',
+    )
   return path
 }
 
@@ -139,13 +152,13 @@ function needOfFolder(
   output: string | undefined,
   account: PlatformLogin | undefined,
 ): string | undefined {
-  if (pod.output !== undefined && output === undefined) return `${pod.output} is in that folder`
+  if (pod.output !== undefined && output === undefined) return `${pod.output} is inside the folder`
   const auth = target.kind === 'remote' && account === undefined ? target.auth : { kind: 'ambient' as const }
   const references = auth.kind === 'token' ? [auth.token] : auth.kind === 'approle' ? [auth.roleId, auth.secretId] : []
   return pod.folder ?? (references.some(({ kind }) => kind === 'file') ? '`auth` refers to a file' : undefined)
 }
 
-/** Undefined if the job does not log in with a service account. @throws {CommandError} */
+/** Returns the job's service account login, or undefined if the job does not use one. @throws {CommandError} */
 function accountOf(
   { target }: OpenHub,
   { name, namespace, login }: KubernetesJob,
@@ -156,20 +169,20 @@ function accountOf(
     if (platform !== undefined)
       warn(
         observer,
-        'the job needs a stored credential',
-        'add --namespace, and it logs in with its own service account',
+        'without a namespace, the job needs stored credentials',
+        'pass --namespace so that the job logs in with its own service account',
       )
     return undefined
   }
   if (!/^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/.test(namespace))
-    throw wrongCall('--namespace takes a name of lower-case letters, digits and hyphens')
+    throw wrongCall('invalid --namespace: expected a name with only lower-case letters, digits and hyphens')
   const isAirflows = (one: PlatformLogin): boolean =>
     serviceAccountsOf(one).some((other) => admitsAccount(one, { namespace, name: other.name }))
   if (podLogins(target).some(isAirflows))
     warn(
       observer,
-      `Airflow runs in ${namespace} too, and whoever may create pods there can use the job's access to Vault`,
-      "choose a namespace of its own: by default the chart's workers and triggerer may create pods",
+      `Airflow also runs in namespace ${namespace}, and anyone who can create pods there can use the job's access to Vault`,
+      "use a separate namespace for the job: by default, the chart's workers and triggerer can create pods",
     )
   return platform && loginOfAccount(platform, { namespace, name })
 }

@@ -1,4 +1,6 @@
-/** Makes sure that a timer has a way to log in. It gets neither this shell's VAULT_TOKEN nor, for long, a saved session. */
+/**
+ * Checks that a timer can log in. A timer does not inherit this shell's VAULT_TOKEN, and a saved session soon expires.
+ */
 import { accessSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -11,15 +13,18 @@ import type { Scheduler } from './periods.ts'
 import { variablesFile } from './timer.ts'
 
 export interface TimerLogin {
-  /** The role of its own that the command uses where this machine has it. */
+  /** The command's own role, which is used if its credentials are on this machine. */
   readonly role: Job
-  /** How to get that role. */
+  /** A hint on how to get credentials for the role. */
   readonly fix: string
   /** Runs before the timer is written. `account` is the login of a CronJob that has its own service account. */
   readonly setUp?: (account: PlatformLogin | undefined) => Promise<void>
 }
 
-/** Returns a warning if the login cannot be confirmed from here. @throws {CommandError} if there is none */
+/**
+ * Checks that the timer has a login. Returns a warning if this cannot be confirmed from here.
+ * @throws {CommandError} if it has no login
+ */
 export function requireTimerLogin(
   { target, run, environment, env }: OpenHub,
   scheduler: Scheduler,
@@ -29,18 +34,23 @@ export function requireTimerLogin(
 ): string | undefined {
   if (target.kind === 'embedded') return undefined
   if (own !== undefined && readCredentials(run.credentials(environment, own.role)) !== undefined) return undefined
-  const needs = (what: string): string => `the ${noun} has no login of its own, and needs ${what}`
-  if (target.auth.kind !== 'ambient') return needs(`the credentials that \`auth\` of ${environment} refers to`)
+  const needs = (what: string): string => `the ${noun} has no login of its own, so it needs ${what}`
+  if (target.auth.kind !== 'ambient')
+    return needs(`the credentials specified by \`auth\` for environment ${environment}`)
   if (scheduler === 'kubernetes') return needs(`VAULT_TOKEN in the Secret ${name}`)
   const file = variablesFile(name)
   if (mayExist(file)) return needs(`a valid VAULT_TOKEN in ${file}`)
   if (existsSync(join(homeOf(env.all()), '.vault-token'))) return needs('a valid token in ~/.vault-token')
-  throw new CommandError('token-missing', `the ${noun} could not log in to ${environment}, so it was not written`, {
-    hint: `${own === undefined ? '' : `${own.fix}, or `}put VAULT_TOKEN in ${file} first`,
-  })
+  throw new CommandError(
+    'token-missing',
+    `the ${noun} was not written, because it would not be able to log in to ${environment}`,
+    {
+      hint: `${own === undefined ? '' : `${own.fix}, or `}put VAULT_TOKEN in ${file} first`,
+    },
+  )
 }
 
-/** Its folder may be readable only by root. */
+/** Returns true unless the file definitely does not exist. Its folder may be readable only by root. */
 function mayExist(file: string): boolean {
   try {
     accessSync(file)

@@ -1,4 +1,6 @@
-/** Warns about manifests in `schedule/` whose copy of the hub's files is outdated. It does not look at the cluster. */
+/**
+ * Warns about manifests in `schedule/` that contain an outdated copy of the hub's files. Does not check the cluster.
+ */
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
@@ -11,7 +13,7 @@ import { copyIn } from './cron-job.ts'
 import { CA_COPY, declaredFiles } from './hub-copy.ts'
 import { jobName } from './write.ts'
 
-/** The other jobs have the hub's folder itself. */
+/** The jobs that can use a copy of the hub's files. The other jobs mount the hub's folder. */
 const WITH_COPY = [TIMER.backup, TIMER.rotate]
 
 export function warnOfOutdatedJobs(open: OpenHub, { connection }: Endpoint, observer: Observer): void {
@@ -28,7 +30,7 @@ export function warnOfOutdatedJobs(open: OpenHub, { connection }: Endpoint, obse
       warn(
         observer,
         `the CronJob in ${shown(manifest)} has an outdated copy of ${outdated.join(', ')}`,
-        `run its \`plenum ${job}\` command with \`--schedule kubernetes\` again, and apply its manifests`,
+        `run the job's \`plenum ${job}\` command again with \`--schedule kubernetes\`, then apply the manifests`,
         'job-outdated',
       )
   }

@@ -1,8 +1,8 @@
-/** What can run a command on a schedule, and how often. This file imports nothing, because `--help` loads it. */
+/** The supported schedulers and intervals. This file has no imports, because `--help` loads it. */
 export const SCHEDULERS = ['systemd', 'cron', 'kubernetes'] as const
 export type Scheduler = (typeof SCHEDULERS)[number]
 
-/** The hour lies after the one that a change to summer time leaves out. */
+/** The schedule for each period. Runs are at 04:17, after the hour that is skipped when daylight saving time starts. */
 export const PERIODS = {
   hour: { calendar: '*-*-* *:17:00', cron: '17 * * * *' },
   day: { calendar: '*-*-* 04:17:00', cron: '17 4 * * *' },

@@ -1,16 +1,16 @@
-/** Makes the sandboxed systemd unit of a command that runs until it is stopped. Pure. */
+/** Generates a sandboxed systemd unit for a long-running command. Pure. */
 import { type Invocation, unitBody, unitText, unitWord } from './timer.ts'
 
 export interface Service extends Invocation {
   readonly isRoot: boolean
-  /** Absolute paths of existing folders. Everything else is read-only. */
+  /** The absolute paths of existing folders that the service may write to. Everything else is read-only. */
   readonly writable: readonly string[]
-  /** Absolute paths that it reads, besides the program and its working folder. */
+  /** The absolute paths that the service reads, in addition to the program and its working folder. */
   readonly reads: readonly string[]
-  /** A folder below /run, without that prefix, which systemd creates at each start. */
+  /** A folder that systemd creates at each start, relative to /run. */
   readonly runtimeFolder?: string | undefined
   readonly port?: number | undefined
-  /** It must not start without its file of secret variables. */
+  /** If true, the service does not start without its file of secret environment variables. */
   readonly needsVariables?: boolean | undefined
 }
 
@@ -18,7 +18,7 @@ const TEMPORARY = /^\/(?:var\/)?tmp(?:\/|$)/
 
 export function serviceUnit(service: Service): string {
   const { name, summary, program, folder, env, isRoot, reads, runtimeFolder, port = 0, needsVariables } = service
-  // A private /tmp would hide these files.
+  // If the service uses any path in a temporary folder, `PrivateTmp` must be off, because it would hide that path.
   const usesTmp = [...program, folder, ...Object.values(env), ...reads, ...service.writable].some((path) =>
     TEMPORARY.test(path),
   )
@@ -40,10 +40,10 @@ ${unitBody(service, needsVariables)}Restart=on-failure
 RestartSec=10
 RestartPreventExitStatus=2
 UMask=0077
-# Plenum records a refused login here, so that a restart does not repeat it.
+# Plenum records a rejected login here, so that it does not retry after a restart.
 StateDirectory=${name}
 StateDirectoryMode=0700
-# Secrets in memory reach no disk.
+# Keep secrets in memory from being written to disk by a core dump or swap.
 LimitCORE=0
 MemorySwapMax=0
 NoNewPrivileges=yes
@@ -65,7 +65,7 @@ RestrictNamespaces=yes
 RestrictRealtime=yes
 RestrictSUIDSGID=yes
 LockPersonality=yes
-# Node compiles code as it runs, so it needs @pkey and cannot have MemoryDenyWriteExecute.
+# Node's JIT compiler needs @pkey and does not work with MemoryDenyWriteExecute.
 SystemCallArchitectures=native
 SystemCallFilter=@system-service @pkey
 SystemCallErrorNumber=EPERM

@@ -1,28 +1,28 @@
-/** Makes the files that run one command again and again: a systemd timer or a cron entry. Pure. */
+/** Generates the files that run a command on a schedule: a systemd timer or a cron entry. Pure. */
 import { shellQuote } from '../../airflow/index.ts'
 import { type Period, PERIODS, type Scheduler } from './periods.ts'
 
-/** A command line, and who runs it where. */
+/** A command line, with the user and folder to run it in. */
 export interface Invocation {
-  /** Lower-case letters, digits and hyphens, which every scheduler takes for a name. */
+  /** The job's name. Limited to lower-case letters, digits and hyphens, which every scheduler accepts. */
   readonly name: string
   readonly summary: string
-  /** The words that start Plenum on this machine. They are absolute, because a timer has another PATH. */
+  /** The command that starts Plenum on this machine. Paths are absolute, because a timer has a different PATH. */
   readonly program: readonly string[]
   readonly args: readonly string[]
   readonly folder: string
   readonly user: string
-  /** Settings that are no secrets. Secrets come from a file that the user makes. */
+  /** Environment variables that are not secret. Secrets come from a file that the user creates. */
   readonly env: Readonly<Record<string, string>>
 }
 
 export interface Timer extends Invocation {
   readonly every: Period
-  /** Names of secret variables without which it fails. Their values are left to the user. */
+  /** The names of the secret environment variables that the job requires. The user must supply their values. */
   readonly variables?: readonly string[]
 }
 
-/** The texts by their file names. */
+/** Returns the contents of the timer's files, keyed by file name. */
 export function timerFiles(
   scheduler: Exclude<Scheduler, 'kubernetes'>,
   timer: Timer,
@@ -31,12 +31,15 @@ export function timerFiles(
     case 'systemd':
       return { [`${timer.name}.service`]: service(timer), [`${timer.name}.timer`]: systemdTimer(timer) }
     case 'cron':
-      // Debian's cron ignores a file whose name has a dot.
+      // No extension, because Debian's cron ignores files with a dot in their name.
       return { [timer.name]: cronEntry(timer) }
   }
 }
 
-/** Returns false for a line break, which would end the entry, and for a backslash, on which the crons disagree. */
+/**
+ * Returns false if any value contains a line break, which would end the entry, or a backslash, which cron
+ * implementations handle differently.
+ */
 export function isSchedulable({ program, args, folder, user, env }: Invocation): boolean {
   return ![...program, ...args, folder, user, ...Object.values(env)].some((text) => /[\p{Cc}\\]/u.test(text))
 }
@@ -49,10 +52,10 @@ export const unitText = (text: string): string => text.replaceAll('%', '%%')
 export const unitWord = (text: string): string =>
   /^[\w./:=@-]+$/.test(text) ? text : `"${unitText(text).replaceAll('"', '\\"')}"`
 
-/** The lines of `[Service]` that say what runs. */
+/** Returns the `[Service]` lines that define the command, its user, its folder and its environment. */
 export function unitBody({ name, program, args, folder, user, env }: Invocation, needsVariables = false): string {
   const settings = Object.entries(env).map(([key, value]) => `Environment=${unitWord(`${key}=${value}`)}\n`)
-  // systemd expands variables in the arguments, and not in the program's path.
+  // systemd expands variables in the arguments but not in the program's path, so escape `$` only in the arguments.
   const words = [...program, ...args]
     .map(unitWord)
     .map((word, at) => (at === 0 ? word : word.replaceAll('$', () => '$$')))
@@ -80,7 +83,7 @@ Description=${unitText(summary)}
 
 [Timer]
 OnCalendar=${PERIODS[every].calendar}
-# A run that was missed while the machine was off follows its start.
+# If a run was missed while the machine was off, run it after the next boot.
 Persistent=true
 
 [Install]

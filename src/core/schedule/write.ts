@@ -1,4 +1,7 @@
-/** Writes the files of a timer or a service into `schedule/` of the hub. Installing them needs root, and is left to the user. */
+/**
+ * Writes the files for a timer or service to the hub's `schedule/` folder. The user installs them, because that
+ * requires root.
+ */
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync } from 'node:fs'
 import { userInfo } from 'node:os'
@@ -17,13 +20,16 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 export interface WrittenSchedule {
   readonly name: string
   readonly files: readonly string[]
-  /** Copies of the files that were there with another text. */
+  /** The paths of backup copies of files that already existed with different contents. */
   readonly kept: readonly string[]
-  /** What the timer still needs in order to log in. */
+  /** A warning about credentials that the timer still needs. */
   readonly warning?: string | undefined
 }
 
-/** Variables that say where things are. The timer gets them, so that it finds what this command found. */
+/**
+ * Environment variables that specify paths and addresses. They are passed to the timer, so that it uses the same ones
+ * as this command.
+ */
 const PLACES = [
   'XDG_CONFIG_HOME',
   'XDG_DATA_HOME',
@@ -51,7 +57,7 @@ const SERVICE_PLACES = [
   'NODE_EXTRA_CA_CERTS',
 ]
 
-/** Kubernetes refuses a CronJob with a longer name. */
+/** The maximum length of a CronJob name in Kubernetes. */
 const MAX_NAME_LENGTH = 52
 
 /** @throws {CommandError | VaultError} */
@@ -72,24 +78,29 @@ export async function scheduleJob(
 
 async function planTimer(hub: OpenHub, scheduler: 'systemd' | 'cron', timer: KubernetesJob): Promise<PlannedFiles> {
   const { name, login, variables = [] } = timer
-  if (timer.namespace !== undefined) throw wrongCall('--namespace needs --schedule kubernetes')
+  if (timer.namespace !== undefined) throw wrongCall('--namespace requires --schedule kubernetes')
   await login?.setUp?.(undefined)
   return {
     texts: timerFiles(scheduler, timer),
     warning: requireTimerLogin(hub, scheduler, name, login),
     notes:
-      variables.length > 0 ? [] : [`the timer takes secret variables, if it needs any, from ${variablesFile(name)}`],
+      variables.length > 0
+        ? []
+        : [`if the timer needs secret environment variables, put them in ${variablesFile(name)}`],
   }
 }
 
 export interface ServiceJob
   extends Pick<Service, 'name' | 'summary' | 'writable' | 'reads' | 'runtimeFolder' | 'port'> {
   readonly login?: TimerLogin
-  /** Names of secret variables that it needs. Their values are left to the user. */
+  /** The names of the secret environment variables that the service requires. The user must supply their values. */
   readonly variables?: readonly string[]
 }
 
-/** Without a hub, the unit is written below the current folder, and has no login to check. @throws {CommandError} */
+/**
+ * Writes a systemd service unit. Without a hub, the unit is written under the current folder and no login is checked.
+ * @throws {CommandError}
+ */
 export function scheduleService(
   hub: OpenHub | undefined,
   { login, variables = [], ...job }: ServiceJob & Pick<Service, 'program' | 'args'>,
@@ -97,7 +108,7 @@ export function scheduleService(
 ): WrittenSchedule {
   const name = timerName(['plenum', job.name, ...(hub === undefined ? [] : [hub.hub.name, hub.environment])].join('-'))
   const { username: user, uid } = userInfo()
-  // Any argument may be a path.
+  // Treat every argument as a possible path that the service reads.
   const named = job.args.map((word) => resolve(word.replace(/^--[\w-]+=/, '')))
   const service = {
     ...job,
@@ -122,8 +133,8 @@ function pick(env: NodeJS.ProcessEnv, names: readonly string[]): Record<string, 
 function requireSchedulable(invocation: Invocation): void {
   if (!isSchedulable(invocation))
     throw wrongCall(
-      'a path or an argument has a backslash or a line break',
-      'a timer or service cannot pass that on: choose another name',
+      'a path or argument contains a backslash or a line break',
+      'a timer or service cannot use these characters: choose another name',
     )
 }
 
@@ -148,7 +159,10 @@ export function jobName({ hub, environment }: OpenHub, command: string): string 
   return timerName(`plenum-${command}-${hub.name}-${environment}`)
 }
 
-/** A name that has to be changed ends with a digest, so that two hubs never share a timer. */
+/**
+ * Returns a valid timer name. If the name must be altered or shortened, a digest is appended so that two hubs never
+ * share a timer.
+ */
 function timerName(wanted: string): string {
   const name = wanted.toLowerCase().replaceAll(/[^a-z\d]+/g, '-')
   if (name === wanted && name.length <= MAX_NAME_LENGTH) return name

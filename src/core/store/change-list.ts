@@ -1,4 +1,4 @@
-/** Adds entries to a project's change list, which `hub/entry-index.ts` describes. */
+/** Adds entries to a project's change list. See `hub/entry-index.ts` for the format. */
 import { parseRecord } from '../../base/json/record.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { type ChangeList, changeListPath, MAX_CHANGES } from '../../hub/entry-index.ts'
@@ -6,7 +6,7 @@ import type { KvMount } from '../../vault/kv-mount.ts'
 
 const ATTEMPTS = 3
 
-/** A text that is no change list counts as an empty one. */
+/** Parses a change list. Invalid input is treated as an empty list. */
 export function parseChangeList(json: unknown): ChangeList['changed'] {
   const { format, changed } = parseRecord(String(json)) ?? {}
   if (format !== 1 || !Array.isArray(changed)) return []
@@ -16,7 +16,10 @@ export function parseChangeList(json: unknown): ChangeList['changed'] {
   })
 }
 
-/** Returns false if the list could not be written. The change itself has succeeded even so. */
+/**
+ * Adds the paths to the change list. Returns false if the list could not be written, which does not affect the changes
+ * to the entries.
+ */
 export async function noteChanges(
   kv: KvMount,
   { hub, vaultName }: { readonly hub: string; readonly vaultName: string },

@@ -1,22 +1,28 @@
 /**
- * Names the fields that a write changes. Pure.
+ * Lists the fields that a write changes. Pure.
  *
- * Invariant: every name is a key of the stored JSON, which Vault's `subkeys` endpoint also shows without the values.
- * Nothing is parsed out of a string, such as a URI or an `extra` that is stored as text.
+ * Invariant: every field name is a key of the stored JSON, which Vault's `subkeys` endpoint also shows without the
+ * values. Names are never parsed out of a string, such as a URI or an `extra` that is stored as text.
  */
 import { isJsonObject, type JsonObject } from '../../airflow/connection.ts'
 import { exactNumberText, isSameJson, type Json } from '../../base/sensitive/index.ts'
 import { joinFieldPath } from '../../hub/field-path.ts'
 import type { SecretData } from '../../vault/kv-mount.ts'
 
-/** Without `before`, all fields of `after`, which may be a merge patch. */
+/**
+ * Returns the names of the fields that differ. If `before` is undefined, returns all fields of `after`, which may be a
+ * merge patch.
+ */
 export function changedFields(before: SecretData | undefined, after: SecretData): string[] {
   const [old, now] = [fieldsOf(before?.reveal() ?? {}), fieldsOf(after.reveal())]
   const isSame = (name: string): boolean => old.has(name) && now.has(name) && isSameJson(old.get(name), now.get(name))
   return [...new Set([...now.keys(), ...old.keys()])].filter((name) => !isSame(name))
 }
 
-/** Only the first level of `extra` has fields. Deeper keys belong to a value, such as a key file. */
+/**
+ * Flattens the data into fields. Only the top-level keys of `extra` count as fields. Deeper keys are part of a value,
+ * such as a key file.
+ */
 function fieldsOf(data: JsonObject): Map<string, Json> {
   return new Map(
     Object.entries(data).flatMap(([key, value]) =>

@@ -1,10 +1,9 @@
 /**
- * Keeps the copies that teams read equal to their original. A copy gets values only: older versions and settings stay
- * with the original.
+ * Keeps the copies that teams read in sync with their original. Only values are copied, not older versions or settings.
  *
- * Invariant: a copy that somebody else has written is left alone. A path is marked as a copy before it gets data, so
- * that an interruption leaves no second original. A person's token cannot mark an empty path; there the data come
- * first, and the next apply recognises the copy by its value.
+ * Invariant: a copy that was changed outside Plenum is never overwritten. A path is marked as a copy before data is
+ * written to it, so that an interruption cannot leave a second original. A user's token cannot mark an empty path. In
+ * that case the data is written first, and the next apply recognises the copy by its value.
  */
 import {
   copyMarks,
@@ -28,8 +27,8 @@ export interface Original {
 export type CopyChange = DataChange | { readonly kind: 'delete' | 'undelete' }
 
 /**
- * Makes the copies equal to the original as it is now, which needs permission to read values. Returns the paths that
- * were left alone, because somebody else has written them.
+ * Updates the copies to the original's current value. Needs permission to read values. Returns the paths that were
+ * skipped because they were changed outside Plenum.
  */
 export async function syncCopies(
   kv: KvMount,
@@ -38,7 +37,7 @@ export async function syncCopies(
 ): Promise<string[]> {
   if (copies.length === 0) return []
   const [source, targets] = await Promise.all([kv.readValue(path), Promise.all(copies.map((one) => kv.readValue(one)))])
-  // The entry has moved or is about to, which is the work of an apply.
+  // A misplaced original or copy means that the entry has moved or is about to. Leave that to an apply.
   const misplaced = [source, ...targets].filter((one) => one.isLive && (one === source) === isCopy(one.marks))
   if (misplaced.length > 0 && !(source.isLive && !isCopy(source.marks))) return misplaced.map((one) => one.path)
   const original = { hub, path }
@@ -66,8 +65,8 @@ export async function syncCopies(
 }
 
 /**
- * Returns a step that repeats a change of the original on one copy, without reading a value. It resolves to false if
- * the copy is not as Plenum left it. If it fails, calling it again continues where it stopped.
+ * Returns a function that applies a change of the original to one copy, without reading any value. The function
+ * resolves to false if the copy was changed outside Plenum. After a failure, calling it again resumes where it stopped.
  */
 export function copyUpdate(kv: KvMount, original: Original, path: string, change: CopyChange): () => Promise<boolean> {
   let written: KvVersion | undefined
@@ -75,12 +74,13 @@ export function copyUpdate(kv: KvMount, original: Original, path: string, change
     if (written === undefined) {
       const copy = await kv.readState(path)
       const isOurs = isAsWritten(copy, original.hub)
-      // These build on the copy's value, so it must be complete.
+      // A patch or undelete depends on the copy's existing value, so the copy must be complete.
       const isRelative = change.kind === 'patch' || change.kind === 'undelete'
       if (isRelative ? !isOurs || isUnfinished(copy.marks) : !isOurs && copy.isLive) return false
       if (!('data' in change)) {
         if (change.kind === 'undelete') await undelete(kv, copy)
-        // A team can request older versions of its copy, which often have the same password.
+        // Delete all versions, because a team can read older versions of its copy, which often contain the same
+        // password.
         else if (isOurs) await remove(kv, copy, 'all')
         return true
       }
@@ -92,7 +92,7 @@ export function copyUpdate(kv: KvMount, original: Original, path: string, change
   }
 }
 
-/** Writes the data of a copy. `closeCopy` has to follow. */
+/** Writes the data of a copy. The caller must then call `closeCopy`. */
 export async function writeCopy(
   kv: KvMount,
   original: Original,
@@ -112,17 +112,19 @@ export function closeCopy(kv: KvMount, { hub, path }: Original, copy: KvVersion)
   return writeMarks(kv, copy, () => copyMarks(hub, path, copy.version))
 }
 
-/** The marks that a path needs before it gets data as a copy. */
+/** Returns the marks that a path needs before it is written as a copy. */
 export function openCopyMarks({ hub, path }: Original, { isLive, marks, version }: KvVersion): CustomMetadata {
   return isLive && isCopy(marks) ? marks : copyMarks(hub, path, isLive ? version : undefined)
 }
 
-/** Whether an interrupted run has begun this copy. */
+/** Returns whether an interrupted run started this copy without finishing it. */
 export function isUnfinished(marks: CustomMetadata): boolean {
   return isCopy(marks) && writtenVersion(marks) === undefined
 }
 
-/** Whether a command was interrupted between writing an earlier value of the original to this copy and marking it. */
+/**
+ * Returns whether a command wrote an earlier value of the original to this copy but was interrupted before marking it.
+ */
 async function isUnclosed(kv: KvMount, copy: KvValue, source: KvValue, hub: string): Promise<boolean> {
   if (!isAsWritten({ ...copy, version: copy.version - 1 }, hub)) return false
   const { versions } = await kv.readState(source.path)
@@ -131,7 +133,7 @@ async function isUnclosed(kv: KvMount, copy: KvValue, source: KvValue, hub: stri
   return false
 }
 
-/** Whether a deleted entry has left older versions here, which the owner of a copy at this path could read. */
+/** Returns whether a deleted entry left older versions at this path, which the owner of a copy here could read. */
 function hasOwnVersions({ isLive, marks, version }: KvVersion): boolean {
   return !isLive && !isCopy(marks) && version > 1
 }

@@ -1,10 +1,11 @@
 /**
- * Copies the history of an entry: its readable versions, and the settings `max_versions`, `cas_required` and
+ * Copies the history of an entry: its readable versions and the settings `max_versions`, `cas_required` and
  * `delete_version_after`.
  *
- * Invariant: the settings are written first, because Vault applies them as each version arrives. The exception is a
- * `delete_version_after` that is newer than the value: it is written last, so that the copy does not expire either. What
- * the target lacks afterwards is returned as a loss. Deleted and destroyed versions cannot be read, and are not copied.
+ * Invariant: the settings are written first, because Vault applies them as each version is written. The exception is a
+ * `delete_version_after` that was set after the value was written. It is written last, so that the copy does not expire
+ * when its source does not. Anything that could not be copied is returned as a loss. Deleted and destroyed versions
+ * cannot be read and are not copied.
  */
 import { plural } from '../../base/text/plural.ts'
 import { type Origin, originOf } from '../../hub/change-records.ts'
@@ -14,7 +15,10 @@ import type { SecretSettings } from '../../vault/kv2-settings.ts'
 import { changedFields } from './changed-fields.ts'
 import { requireUnchanged, resending, writeMarks, writeVersion } from './versions.ts'
 
-/** How many versions Vault keeps unless the entry or its mount sets a number. If both do, the larger one counts. */
+/**
+ * The number of versions that Vault keeps unless the entry or its mount sets a limit. If both do, the larger limit
+ * applies.
+ */
 const DEFAULT_MAX_VERSIONS = 10
 
 const UNSET = { maxVersions: 0, casRequired: false, deleteVersionAfter: '0s' } as const
@@ -25,40 +29,52 @@ const NAMES = [
 ] as const
 
 export interface History {
-  /** Oldest first. */
+  /** The data of each version, oldest first. */
   readonly versions: readonly SecretData[]
-  /** Who wrote each of the versions. Without them, whoever copies a version counts as its author. */
+  /** The original author of each version. If omitted, the user who copies a version is recorded as its author. */
   readonly origins?: readonly (Origin | undefined)[]
-  /** Those of the source. Undefined leaves the target its own. */
+  /** The source's settings. If undefined, the target keeps its own. */
   readonly settings?: SecretSettings | undefined
-  /** The newest version has no deletion time. */
+  /** True if the newest version does not expire. */
   readonly isUntimed?: boolean | undefined
-  /** How many versions the target's mount is known to keep. Only an administrator can read its limit. Default 1. */
+  /**
+   * The number of versions that the target's mount is known to keep. Only an administrator can read the actual limit.
+   * Default 1.
+   */
   readonly mountKeeps?: number
 }
 
 interface HistoryWrite extends History {
-  /** How many of the versions an interrupted run has written already. */
+  /** The number of versions that an interrupted run has already written. */
   readonly done?: number
-  /** How many versions the target must hold, if that is more than these. `max_versions` is raised to fit. */
+  /**
+   * The number of versions that the target must keep, if more than `versions.length`. `max_versions` is raised to fit.
+   */
   readonly room?: number
-  /** The caller writes the newest version itself, and then calls again for a timer that is still due. */
+  /**
+   * Set if the caller writes the newest version itself. It must then call `writeHistory` again to apply a deferred
+   * `delete_version_after`.
+   */
   readonly isPartial?: boolean
-  /** The marks while the versions are written, by which a later run recognises an interrupted one. */
+  /** Returns the marks to set while the versions are being written, so that a later run can detect an interruption. */
   readonly openingMarks?: ((present: CustomMetadata) => CustomMetadata) | undefined
   /**
-   * Called if the token may not write the settings, as those of people and pipelines may not. It throws to stop before
-   * anything is written. `isNeeded` is false if nothing is lost on a mount with the default limit.
+   * Called if the token cannot write the settings, which is the case for user and pipeline tokens. Throw to abort
+   * before anything is written. `isNeeded` is false if skipping the settings loses nothing on a mount with the default
+   * limit.
    */
   readonly onDenied?: ((error: unknown, isNeeded: boolean) => void) | undefined
-  /** Set where readers may use the target meanwhile. A mark then tells `verify` and `plan` of an interruption. */
+  /**
+   * Set if clients may read the target during the copy. Adds a mark that lets `verify` and `plan` detect an
+   * interruption.
+   */
   readonly announce?: { readonly command: 'rename' | 'restore'; readonly marks?: CustomMetadata }
-  /** The target's current value, which the first version is compared with for its change record. */
+  /** The target's current value. The first version's change record lists the fields that differ from it. */
   readonly current?: SecretData | undefined
   readonly onWritten?: (version: number) => void
 }
 
-/** Reads the history that ends with `newest`, for another path of the same mount. */
+/** Reads an entry's history up to and including `newest`, to copy it to another path on the same mount. */
 export async function readHistory(
   kv: KvMount,
   newest: Pick<KvVersion, 'path' | 'version'> & { readonly data: SecretData },
@@ -67,7 +83,7 @@ export async function readHistory(
   const { versions, settings, isUntimed } = state
   const older: (typeof newest)[] = []
   for (const version of versions.filter((one) => one < newest.version)) {
-    // Vault's clock decides whether a version has expired, so only a read can tell.
+    // Expiry depends on Vault's clock, so read the version to find out whether it is still available.
     const { data } = await kv.readValue(newest.path, version)
     if (data !== undefined) older.push({ ...newest, version, data })
   }
@@ -76,20 +92,28 @@ export async function readHistory(
   return { versions: all.map(({ data }) => data), origins, settings, isUntimed, mountKeeps: versions.length }
 }
 
-/** The settings that `target` gets from `source`: all while it is being created, and none once it has its own. */
+/**
+ * Returns the settings that `target` inherits from `source`: all of them while the target is being created, and none
+ * afterwards.
+ */
 export function inheritedSettings(target: KvVersion, { settings, isUntimed }: KvState): Omit<History, 'versions'> {
   const isNew = target.version === 0 || TIMER_DUE in target.marks
   return isNew && Object.keys(settings).length > 0 ? { settings, isUntimed } : {}
 }
 
-/** A warning if the settings that `target` keeps will delete a copy of a value that never expires in `source`. */
+/**
+ * Returns a warning if the target's own settings will make a copied value expire although it never expires in `source`.
+ */
 export function expiryWarning(target: KvState, source: KvState): string | undefined {
   const after = target.settings.deleteVersionAfter
   if (after === undefined || !source.isUntimed || inheritedSettings(target, source).isUntimed === true) return undefined
-  return `the new value of ${target.path} will expire after ${after} (delete_version_after), although its source never does`
+  return `the new value of ${target.path} will expire after ${after} (delete_version_after), although the source value does not expire`
 }
 
-/** Appends the versions to what was seen. Pass `written` to `writeMarks` or `saveRecords`. `loss` is as in `historyLoss`. */
+/**
+ * Writes the versions after the version in `seen`. Pass the returned `written` to `writeMarks` or `saveRecords`. `loss`
+ * is the result of `historyLoss`.
+ */
 export async function writeHistory(
   kv: KvMount,
   seen: KvVersion,
@@ -118,7 +142,10 @@ export async function writeHistory(
   return { written, loss: await historyLoss(kv, seen.path, versions.length, settings) }
 }
 
-/** A person's token cannot mark an empty path, and goes on without the mark. */
+/**
+ * Marks the entry as having a history copy in progress. A user's token cannot mark an empty path, so in that case the
+ * copy continues without the mark.
+ */
 async function markOpen(
   kv: KvMount,
   seen: KvVersion,
@@ -135,13 +162,16 @@ async function markOpen(
   }
 }
 
-/** The settings that the target needs while it gets these versions. */
+/** Returns the settings that the target must have while the versions are being written. */
 function settingsBeforeVersions({ settings, isUntimed }: History): SecretSettings | undefined {
   const isLater = isUntimed === true && settings?.deleteVersionAfter !== undefined
   return isLater ? { ...settings, deleteVersionAfter: UNSET.deleteVersionAfter } : settings
 }
 
-/** Describes what `path` lacks of `count` readable versions and these settings. Undefined if it has them all. */
+/**
+ * Describes which of the expected `count` readable versions and `settings` are missing at `path`. Returns undefined if
+ * nothing is missing.
+ */
 export async function historyLoss(
   kv: KvMount,
   path: string,
@@ -155,10 +185,11 @@ export async function historyLoss(
   return lost.length === 0 ? undefined : `not copied to ${path}: ${lost.join(', ')}`
 }
 
-/** Returns the settings that the target should have from its source. */
+/** Writes the target's settings if they need to change. Returns the settings that it should inherit from its source. */
 async function writeSettings(kv: KvMount, target: KvState, history: HistoryWrite): Promise<SecretSettings> {
   const { versions, room = versions.length, mountKeeps = 1, onDenied } = history
-  // Settings that a deleted entry left at this path, such as a timer, must not apply to the one that moves in.
+  // Reset settings that a deleted entry left at this path, such as an expiry, so that they do not apply to the new
+  // entry.
   const isLeftOver = history.settings !== undefined && target.version > 0 && !target.isLive
   const wanted = { ...(isLeftOver ? UNSET : {}), ...history.settings }
   const limit = (wanted.maxVersions ?? target.settings.maxVersions) || undefined
@@ -175,7 +206,7 @@ async function writeSettings(kv: KvMount, target: KvState, history: HistoryWrite
   return wanted
 }
 
-/** The names of the wanted settings that `actual` does not meet. A higher `max_versions` loses nothing. */
+/** Returns the names of the wanted settings that `actual` does not satisfy. A higher `max_versions` is acceptable. */
 function unmetSettings(wanted: SecretSettings, actual: SecretSettings): string[] {
   const have = { ...UNSET, ...actual }
   const isMet = (key: keyof SecretSettings): boolean =>

@@ -1,6 +1,6 @@
 /**
- * The only code that writes entries, for commands and the web UI alike. It works on a `KvMount` and needs nothing from
- * Node. Callers decide what to write and which marks it gets. test/single-writers.test.ts lists the exceptions.
+ * The only module that writes entries, for both commands and the web UI. It works on a `KvMount` and does not depend on
+ * Node. Callers decide what to write and which marks to set. test/single-writers.test.ts lists the exceptions.
  */
 export type { KvMount, KvState, KvVersion } from '../../vault/kv-mount.ts'
 export { noteChanges, parseChangeList } from './change-list.ts'

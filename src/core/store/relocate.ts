@@ -1,8 +1,9 @@
 /**
- * Moves or copies an entry to another path of its mount, as a plan has decided.
+ * Moves or copies an entry to another path on its mount, as specified by a plan.
  *
- * Invariant: wherever this is interrupted, the entry has an original, and the next plan finishes the work. The target
- * is marked as a copy before it gets data. A move then makes the target the original, and only then the source a copy.
+ * Invariant: after an interruption at any point, the entry still has an original and the next plan completes the work.
+ * The target is marked as a copy before data is written to it. A move then marks the target as the original, and only
+ * after that marks the source as a copy.
  */
 import { originOf } from '../../hub/change-records.ts'
 import { copyMarks, MOVED, movedMarks } from '../../hub/marks.ts'
@@ -18,11 +19,13 @@ type Relocation = {
   readonly path: string
   /** The version that the plan saw at `path`. */
   readonly cas: number
-  /** Whether the target gets the older versions and the settings too. */
+  /** Whether to copy the older versions and the settings too. */
   readonly withHistory: boolean
 } & ({ readonly kind: 'copy' } | { readonly kind: 'move'; readonly version: number })
 
-/** Returns the newest version at the target, and what it lacks of the history. */
+/**
+ * Moves or copies the entry. Returns the target's newest version and a description of any history that was not copied.
+ */
 export async function relocate(
   kv: KvMount,
   how: Relocation,
@@ -39,7 +42,7 @@ export async function relocate(
     ;({ written, loss } = await copyHistory(kv, original, { ...source, data }, target))
   } else {
     if (!isSameData(data, target.data)) {
-      // A team's copy may become the original later.
+      // Preserve the version's author, because a team's copy may become the original later.
       const origin = originOf(await kv.readState(from), source.version)
       written = await writeCopy(kv, original, target, {
         kind: 'put',
@@ -68,7 +71,10 @@ async function copyHistory(kv: KvMount, original: Original, source: KvValue & { 
   return writeHistory(kv, target, { ...history, done, openingMarks: () => openCopyMarks(original, target) })
 }
 
-/** A target that is in use gets no old versions, because its readers would see them for a moment. */
+/**
+ * Copies only the settings to a target that is already in use. Old versions are not copied, because clients would
+ * briefly read them as the current value.
+ */
 async function copySettings(kv: KvMount, from: string, target: KvVersion): Promise<string | undefined> {
   const { settings, liveVersions } = await kv.readState(from)
   await writeHistory(kv, target, { versions: [], settings })

@@ -1,12 +1,13 @@
 /**
  * Writes, marks, deletes and undeletes one version of an entry.
  *
- * Invariant: each function takes the version that the caller saw, and throws `kv.conflict` rather than write over
- * another. Marks are written for a version that exists: pass the result of `writeVersion` to `writeMarks`. In the other
- * order, a crash in between would leave a mark that claims the next version, whoever writes it.
+ * Invariant: each function takes the version that the caller last read, and throws `kv.conflict` if the entry has
+ * changed since. Marks are written only for a version that exists, so pass the result of `writeVersion` to
+ * `writeMarks`. In the opposite order, a crash in between would leave a mark that claims the next version, no matter
+ * who writes it.
  *
- * A version's change record is stored with its marks, so that it costs no request. A caller that writes no marks calls
- * `saveRecords`.
+ * A version's change record is stored together with its marks, which saves a request. A caller that writes no marks
+ * must call `saveRecords`.
  */
 import { changeRecord, type Origin, withoutRecords, withRecordsOf } from '../../hub/change-records.ts'
 import { type ConnectionSummary, readSummaryRecord, summarize, summaryRecord } from '../../hub/connection-summary.ts'
@@ -14,20 +15,24 @@ import { type CustomMetadata, isChangeRecord, isCopy } from '../../hub/marks.ts'
 import { type KvMount, type KvState, type KvVersion, type SecretData, writeChecked } from '../../vault/kv-mount.ts'
 import { MAX_ATTEMPTS } from '../../vault/lost-answer.ts'
 
-/** `patch` is a JSON merge patch, which needs no permission to read the other fields. */
+/**
+ * A write to an entry's data. `patch` is a JSON merge patch, which does not need permission to read the other fields.
+ */
 export interface DataChange {
   readonly kind: 'put' | 'patch'
   readonly data: SecretData
   /** The names of the fields that change, if they are known. */
   readonly fields?: readonly string[] | undefined
-  /** Who first wrote these data, if they are copied. */
+  /** The original author of the data, if it is being copied. */
   readonly origin?: Origin | undefined
 }
 
-/** `isLive` is compared only if it is given. */
+/** The state that the caller expects an entry to be in. `isLive` is compared only if it is set. */
 type Expected = Pick<KvVersion, 'path' | 'version'> & { readonly isLive?: boolean }
 
-/** `summary` is that of a connection whose version has no record of it, if the caller knows it. */
+/**
+ * The version that the caller last read. `summary` is the connection's summary, for a version that has none recorded.
+ */
 type Seen = Omit<KvVersion, 'isLive'> &
   Partial<Pick<KvState, 'writes'>> & { readonly summary?: ConnectionSummary | undefined }
 
@@ -47,7 +52,10 @@ export async function writeVersion(kv: KvMount, seen: Seen, change: DataChange):
   return { path, version, isLive: true, marks, unsaved: { ...unsaved, ...records } }
 }
 
-/** A patch has a summary only if the version before it had one. */
+/**
+ * Returns the connection's summary after a change. For a patch, returns undefined unless the previous version had a
+ * summary.
+ */
 function summaryAfter({ version, marks, writes, summary }: Seen, { kind, data }: DataChange) {
   if (kind === 'put') return summarize(data)
   const previous = writes?.find((one) => one.version === version)
@@ -56,8 +64,8 @@ function summaryAfter({ version, marks, writes, summary }: Seen, { kind, data }:
 }
 
 /**
- * `choose` gets the present custom metadata, and returns all that the path is to have. It neither sees nor chooses the
- * change records, which stay with their path.
+ * Updates an entry's custom metadata. `choose` receives the current metadata and returns the complete new metadata.
+ * Change records are hidden from `choose` and are always preserved.
  */
 export function writeMarks(
   kv: KvMount,
@@ -70,13 +78,14 @@ export function writeMarks(
     const marks = withRecordsOf(choose(withoutRecords(present)), { ...present, ...unsaved })
     const patch = patchBetween(present, marks)
     if (Object.keys(patch).every(isChangeRecord)) await saveRecords(kv, { ...seen, marks: present, unsaved })
-    // People may only patch custom metadata, and pipelines may only replace it.
+    // Users can only patch custom metadata and pipelines can only replace it, so try a patch first and fall back to a
+    // replace.
     else if (!(kv.patchesMarks && (await isPatched(kv, kv.patchMarks(path, patch))))) await kv.putMarks(path, marks)
     return { ...seen, marks }
   })
 }
 
-/** Stores the change records of what was written, and changes no other key. `isFresh`: the marks were just read. */
+/** Saves the pending change records without changing any other metadata. Set `isFresh` if the marks were just read. */
 export async function saveRecords(
   kv: KvMount,
   { path, version, marks, unsaved = {} }: KvVersion,
@@ -86,13 +95,13 @@ export async function saveRecords(
   if (Object.keys(patch).length === 0) return
   await unlessFailed(kv, async () => {
     if (kv.patchesMarks && (await isPatched(kv, kv.patchMarks(path, patch)))) return
-    // The caller's marks may be minutes old, and this replaces them all.
+    // `putMarks` replaces all marks and the caller's copy may be minutes old, so read them again.
     const present = isFresh ? marks : (await requireUnchanged(kv, { path, version })).marks
     await kv.putMarks(path, withRecordsOf(present, { ...present, ...unsaved }))
   })
 }
 
-/** The merge patch that adds these change records, as far as there is room. */
+/** Returns the merge patch that adds as many of the change records as fit. */
 export function recordsPatch(present: CustomMetadata, records: CustomMetadata): Record<string, string | null> {
   if (Object.keys(records).length === 0) return {}
   return patchBetween(present, withRecordsOf(present, { ...present, ...records }))
@@ -103,7 +112,7 @@ function patchBetween(present: CustomMetadata, wanted: CustomMetadata): Record<s
   return Object.fromEntries(changed.map((key) => [key, wanted[key] ?? null]))
 }
 
-/** Soft-deletes the version that was seen, or all versions. Does nothing where nothing is stored. */
+/** Soft-deletes the version in `seen`, or all versions. Does nothing if the path is empty. */
 export async function remove(kv: KvMount, seen: Expected, versions: 'newest' | 'all' = 'newest'): Promise<void> {
   const { path, version } = seen
   const before = await resending(kv, async (isRetry) => {
@@ -113,13 +122,16 @@ export async function remove(kv: KvMount, seen: Expected, versions: 'newest' | '
     await kv.deleteVersions(path, versions === 'all' ? now.versions : [version])
     return now
   })
-  // No history lists a copy.
+  // Copies do not appear in any history, so they need no deletion record.
   if (!before.isLive || isCopy(before.marks)) return
   const deleted = await withDeletionRecord(kv, path, version)
   if (deleted !== undefined) await saveRecords(kv, deleted, true)
 }
 
-/** Reads a version that the caller has just deleted, because Vault's response lacks the time that its record needs. */
+/**
+ * Builds the change record for a version that was just deleted. Reads the entry again, because Vault's delete response
+ * does not include the deletion time.
+ */
 export async function withDeletionRecord(kv: KvMount, path: string, version: number): Promise<KvVersion | undefined> {
   const author = await kv.author?.()
   if (author === undefined) return undefined
@@ -128,7 +140,10 @@ export async function withDeletionRecord(kv: KvMount, path: string, version: num
   return { ...now, unsaved: changeRecord({ action: 'delete', version, at: now.deletedAt }, author) }
 }
 
-/** A change has succeeded even if its record cannot be stored. `plenum history` then says that it has none. */
+/**
+ * Runs `work` and ignores Vault errors. A change has succeeded even if its record cannot be saved, and `plenum history`
+ * then reports that the record is missing.
+ */
 async function unlessFailed<T>(kv: KvMount, work: () => Promise<T>): Promise<T | undefined> {
   try {
     return await work()
@@ -138,12 +153,12 @@ async function unlessFailed<T>(kv: KvMount, work: () => Promise<T>): Promise<T |
   }
 }
 
-/** Soft-deletes versions that the caller has written itself, whatever has followed them. */
+/** Soft-deletes versions that the caller wrote, even if newer versions exist. */
 export async function removeVersions(kv: KvMount, path: string, versions: readonly number[]): Promise<void> {
   await resending(kv, () => kv.deleteVersions(path, versions))
 }
 
-/** Undoes the soft delete of `version`. Default: the one that was seen. */
+/** Undoes the soft delete of `version`, which defaults to the version in `seen`. */
 export function undelete(kv: KvMount, seen: Expected, version: number = seen.version): Promise<void> {
   return resending(kv, async (isRetry) => {
     await requireUnchanged(kv, isRetry ? { path: seen.path, version: seen.version } : seen)
@@ -151,7 +166,10 @@ export function undelete(kv: KvMount, seen: Expected, version: number = seen.ver
   })
 }
 
-/** Check-and-set does not notice a deletion, and only writes of data have it. Everything else reads first. */
+/**
+ * Reads the entry's state and throws a conflict if it differs from `seen`. This is needed because check-and-set applies
+ * only to data writes and does not detect a deletion.
+ */
 export async function requireUnchanged(kv: KvMount, seen: Expected): Promise<KvState> {
   const now = await kv.readState(seen.path)
   if (!isUnchanged(seen, now)) throw kv.conflict(seen.path)
@@ -162,7 +180,7 @@ function isUnchanged({ version, isLive }: Expected, now: KvVersion): boolean {
   return now.version === version && (isLive === undefined || now.isLive === isLive)
 }
 
-/** False if the token may not patch, or the path has no metadata yet. */
+/** Awaits a metadata patch. Returns false if the token is not allowed to patch or the path has no metadata yet. */
 async function isPatched(kv: KvMount, request: Promise<unknown>): Promise<boolean> {
   try {
     return (await request) !== false
@@ -173,8 +191,8 @@ async function isPatched(kv: KvMount, request: Promise<unknown>): Promise<boolea
 }
 
 /**
- * Runs `work` again after a lost response. If that fails too, the error is the lost response, because the first attempt
- * may still have had its effect.
+ * Retries `work` after a lost response. If the retry fails too, throws the lost-response error, because the first
+ * attempt may have taken effect.
  */
 export async function resending<T>(kv: KvMount, work: (isRetry: boolean) => Promise<T>): Promise<T> {
   let lost: unknown

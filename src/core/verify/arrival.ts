@@ -1,9 +1,9 @@
 /**
- * Proves an import: reads each imported object back in the way that its reader does, and compares it field by field
- * with what the source had. Connections and variables are read with Airflow's role and interpreted as the declared
- * provider does; secrets are read with the role of their project.
+ * Verifies an import: reads each imported entry back as its client would, and compares it with the source field by
+ * field. Connections and variables are read with Airflow's role and parsed as the declared provider would. Service
+ * secrets are read with their project's role.
  *
- * Invariant: no finding holds a value; fields are compared by keyed digest. Nothing is written.
+ * Invariant: findings never contain a value, because fields are compared by keyed digest. Nothing is written.
  */
 import { type AirflowReading, type JsonObject, providerOf } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -15,52 +15,53 @@ import type { LookupOutcome } from './findings.ts'
 import { makeLookup, readAs } from './lookup.ts'
 import type { VerifyOptions } from './verify.ts'
 
-/** What the source had, in the form in which it would lie in Vault. */
+/** An entry from the import source, in the form in which it should be stored in Vault. */
 export interface ExpectedObject {
   readonly kind: 'connection' | 'variable' | 'secret'
-  /** conn_id, variable key, or `<project>/<name>`. */
+  /** The conn_id, the variable key, or `<project>/<name>` for a service secret. */
   readonly id: string
   readonly project: string
-  /** Below the mount. */
+  /** The path relative to the mount. */
   readonly path: string
   readonly data: Sensitive<JsonObject>
 }
 
 export type ArrivalOutcome =
   /**
-   * `translatesType`: the declared provider gives the connection another type than the source has, whatever is stored.
+   * The values match. `translatesType` is set if the declared provider changes the connection's type, regardless of
+   * what is stored.
    */
   | { readonly kind: 'equal'; readonly translatesType?: true }
-  /**
-   * The reader gets something else. `fields` names those with another value, without one, or with one that the source
-   * does not have.
-   */
+  /** The client gets different data. `fields` lists the fields that differ, are missing, or are not in the source. */
   | { readonly kind: 'different'; readonly fields: readonly string[] }
-  /** Airflow could not read it in the source either. */
+  /** Airflow cannot read the entry in the source either. */
   | { readonly kind: 'unreadable'; readonly reason: string }
   | Exclude<LookupOutcome, { kind: 'resolved' | 'untried' }>
 
 export interface ArrivalFinding extends Omit<ExpectedObject, 'data'> {
   readonly outcome: ArrivalOutcome
-  /** Set if this role, its reader, cannot log in here, and the entry was read with the user's own login instead. */
+  /**
+   * The role that should have read the entry. Set if it cannot log in from this machine, so that the user's own login
+   * was used instead.
+   */
   readonly untriedRole?: string
 }
 
 export interface ArrivalOptions
   extends Pick<VerifyOptions, 'hub' | 'access' | 'concurrency' | 'onProgress' | 'signal'> {
-  /** Makes a client that logs in as this role. Called once for each role; the client is closed here. */
+  /** Creates a client that logs in as the role. Called once per role. `proveArrival` closes the client. */
   readonly clientFor: (role: HubRole) => VaultClient
-  /** Whether `clientFor` gives the user's own login for this role. Default: never. */
+  /** Returns whether `clientFor` uses the user's own login for this role. Default: never. */
   readonly isUntried?: ((role: HubRole) => boolean) | undefined
   readonly objects: readonly ExpectedObject[]
   readonly key: FingerprintKey
 }
 
-/** Gives one finding for each object, in the order of `objects`. */
+/** Verifies the imported entries and returns one finding per entry, in the order of `objects`. */
 export async function proveArrival(options: ArrivalOptions): Promise<ArrivalFinding[]> {
   const { hub, access, clientFor, isUntried, objects, concurrency, onProgress } = options
   const clients = new Map<HubRole, VaultClient>()
-  /** Makes one client for each role, when its first object comes. */
+  /** Returns the role's client, creating it on first use. */
   const clientOf = (role: HubRole): VaultClient => {
     const client = clients.get(role) ?? clientFor(role)
     clients.set(role, client)
@@ -68,7 +69,7 @@ export async function proveArrival(options: ArrivalOptions): Promise<ArrivalFind
   }
   let done = 0
   try {
-    // In reverse order, because a server still has in memory what was written last.
+    // Read in reverse order, because the most recently written entries are still in the server's memory.
     const backwards = await mapBounded(objects.toReversed(), concurrency, async ({ data, ...object }) => {
       const { kind, project } = object
       const role = roleOf(access, kind === 'secret' ? { kind: 'project', project } : readerOfProject(hub, project))
@@ -108,13 +109,13 @@ async function proveOne(object: ExpectedObject, client: VaultClient, options: Ar
       ? { ...compared, translatesType: true }
       : compared
   }
-  if (outcome.kind === 'untried') throw new Error(`${path}: a look-up that was made cannot be untried`)
+  if (outcome.kind === 'untried') throw new Error(`${path}: unexpected outcome "untried" for a completed lookup`)
   return outcome
 }
 
 /**
- * Whether the provider changes the type of the connection. Providers up to 4.7.1 pass it on as it is in Vault; later
- * ones normalise it as in `AIRFLOW_CONN_…`.
+ * Returns whether the provider changes the connection's type. Providers up to 4.7.1 use the type as stored in Vault.
+ * Later versions normalise it as they do for `AIRFLOW_CONN_…`.
  */
 export function isTypeTranslated(data: Sensitive<JsonObject>, read: AirflowReading): boolean {
   return read.kind === 'connection' && (read.connection.connType ?? '') !== (data.reveal()['conn_type'] ?? '')
@@ -131,7 +132,7 @@ async function proveSecret(
     const read = await readSecret(client, hub.vault.mount, path, { exactNumbers: true, signal })
     if (read.kind !== 'found') return { kind: 'missing', deleted: read.kind === 'deleted' }
     const expected = digests(data)
-    // A secret may have fields from other sources. Only those of this source are compared.
+    // Compare only the fields from this source, because a secret may also have fields from other sources.
     const found = Object.entries(digests(read.data)).filter(([name]) => name in expected)
     return compareDigests(expected, Object.fromEntries(found))
   } catch (error) {

@@ -1,7 +1,7 @@
 /**
- * The checks of what each role can and cannot reach in Vault, as data (pure), and the one function that makes a check.
+ * Defines the checks of what each role can and cannot access in Vault as pure data, and runs a single check.
  *
- * Only reading and listing are checked: a write that is wrongly allowed would change something.
+ * Only reads and lists are checked, because a write that is wrongly allowed would change data.
  */
 import {
   type CustomMetadata,
@@ -31,8 +31,8 @@ import { deniedHint, missingHint } from './hints.ts'
 import type { OnRead } from './lookup.ts'
 
 /**
- * A name that nobody declares. Vault must answer it with a 404. After a 403 Airflow's backend raises an error instead,
- * and Airflow does not get secrets that it would find elsewhere.
+ * An entry name that is never declared. Vault must respond with 404. A 403 makes Airflow's backend raise an error, and
+ * Airflow then misses secrets that it would find in other sources.
  */
 export const NO_SUCH = 'plenum-verify-no-such-entry'
 
@@ -41,17 +41,20 @@ export interface Check {
   readonly subject: IsolationFinding['subject']
   readonly expected: Exclude<IsolationFinding['expected'], 'login'>
   readonly method: 'GET' | 'LIST'
-  /** With the mount and `data/` or `metadata/`. */
+  /** The request path, including the mount and `data/` or `metadata/`. */
   readonly path: string
   /** The service secret that should be found. */
   readonly secret: { readonly mount: string; readonly entry: DeclaredEntry } | undefined
-  /** The path is in the role's own folder, where its team may keep an entry that only has the same id as another's. */
+  /**
+   * Set if the path is in the role's own folder, where its team may have an unrelated entry with the same ID as another
+   * team's.
+   */
   readonly own?: { readonly mount: string; readonly path: string }
 }
 
 /**
- * The checks of each role. A role's first check also logs it in. With `only`, they are those that concern this project:
- * its roles, and whether a role that all tasks share is kept out of its secrets.
+ * Returns the checks for each role. A role's first check also logs it in. If `only` names a project, returns only the
+ * checks of that project's roles and the check that a role shared by all tasks cannot read its secrets.
  */
 export function checksOf(hub: Hub, access: HubAccess, only?: string): ReadonlyMap<HubRole, readonly Check[]> {
   const checks = new Map<HubRole, readonly Check[]>()
@@ -82,7 +85,10 @@ function readerChecks(hub: Hub, role: HubRole): Check[] {
   ]
 }
 
-/** The role is kept out of the folders of others, and finds their objects neither there nor in the folders it asks. */
+/**
+ * Returns the checks that a role cannot read other teams' folders, and that other teams' entries do not appear in the
+ * folders that it searches.
+ */
 function isolationChecks(hub: Hub, role: HubRole): Check[] {
   const { purpose } = role
   const get = (expected: Check['expected'], path: string): Check =>
@@ -101,7 +107,10 @@ function isolationChecks(hub: Hub, role: HubRole): Check[] {
   ]
 }
 
-/** A pipeline may see whether the role that read for all teams still has its policy, so that is checked here too. */
+/**
+ * Returns the checks for a team's pipeline role. They include a check that the policy of the former all-teams role is
+ * gone, because a pipeline is allowed to read it.
+ */
 function pipelineChecks(hub: Hub, role: HubRole, project: string): Check[] {
   const check = checkOf(role)
   const secrets = hub.projects.flatMap(({ name }) => (name === project ? [] : projectFolder(hub, name)))
@@ -113,13 +122,16 @@ function pipelineChecks(hub: Hub, role: HubRole, project: string): Check[] {
   ]
 }
 
-/** The common folders, and those of all teams but these. */
+/** Returns the common folders and the folders of all teams except `teams`. */
 function foldersBut(hub: Hub, teams: readonly string[]): string[] {
   const others = [undefined, ...teamFolders(hub).filter((team) => !teams.includes(team))]
   return others.flatMap((team) => OBJECT_KINDS.map((kind) => objectFolder(hub.vault, kind, team)))
 }
 
-/** How many objects of others a role tries. All of them would be 1.5 million requests for 50 teams with 200 objects each. */
+/**
+ * The maximum number of other teams' entries to test per role. Testing all of them would take 1.5 million requests for
+ * 50 teams with 200 entries each.
+ */
 const MAX_FOREIGN = 200
 
 function sampleOf(entries: readonly DeclaredEntry[]): DeclaredEntry[] {
@@ -167,7 +179,7 @@ function checkOf(role: HubRole) {
   })
 }
 
-/** @throws {VaultError} when the role cannot log in, and whatever the signal's reason is. */
+/** Runs one check. Throws the signal's reason if aborted. @throws {VaultError} if the role cannot log in. */
 export async function tryCheck(
   client: VaultClient,
   check: Check,
@@ -213,7 +225,10 @@ async function answerTo(
   }
 }
 
-/** A copy, or an original that was declared and has not moved to its new owner. */
+/**
+ * Returns whether an apply wrote the entry: either a copy, or a declared original that has not moved to its new owner
+ * yet.
+ */
 function isPlacedByApply(marks: CustomMetadata): boolean {
   return isMarked(marks) && !isBroughtIn(marks)
 }
@@ -232,23 +247,23 @@ const PROBLEMS: Readonly<Record<Check['expected'], Judge>> = {
     if (role.purpose.kind === 'page')
       return { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
     return {
-      text: `403 and not 404 for what is not there (${path} as role ${role.name})`,
-      hint: `Airflow then raises instead of looking further; ${deniedHint(role.name)}`,
+      text: `403 instead of 404 for a missing entry (${path} as role ${role.name})`,
+      hint: `a 403 makes Airflow raise an error instead of trying its other sources; ${deniedHint(role.name)}`,
     }
   },
   gone: (answer, { path, role }) => {
     if (answer.kind === 'denied') return { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
     if (answer.kind === 'absent') return undefined
     return {
-      text: `${path} is there, and opens to a team what is not shared with it`,
-      hint: '`plenum apply` of the whole hub removes it, or says what is in the way',
+      text: `${path} exists and gives a team access to entries that are not shared with it`,
+      hint: 'run `plenum apply` for the whole hub to remove it, or to see why it cannot be removed',
     }
   },
   refused: (answer, { method, path, role }) => {
     if (answer.kind === 'denied') return undefined
     return {
-      text: `${method} ${path} is allowed as role ${role.name}`,
-      hint: `the role can do more than it needs: \`plenum plan\` shows what was changed in policy or role ${role.name}`,
+      text: `role ${role.name} is unexpectedly allowed to ${method} ${path}`,
+      hint: `the role has more permissions than it needs: run \`plenum plan\` to see what changed in policy or role ${role.name}`,
     }
   },
 }

@@ -1,4 +1,7 @@
-/** Digests of what Airflow gets, field by field, so that two readings can be compared without showing either. */
+/**
+ * Computes per-field digests of the values that Airflow reads, so that two results can be compared without revealing
+ * either.
+ */
 import type { AirflowReading } from '../../airflow/index.ts'
 import {
   type Fingerprint,
@@ -9,7 +12,9 @@ import {
   sensitive,
 } from '../../base/sensitive/index.ts'
 
-/** Empty fields have no digest, because an empty field and a missing one are the same to Airflow. */
+/**
+ * Returns a digest for each field. Empty fields are omitted, because Airflow treats empty and missing fields the same.
+ */
 export function digestsOf(
   reading: Exclude<AirflowReading, { kind: 'lost' }>,
   key: FingerprintKey,
@@ -26,7 +31,7 @@ export function digestsOf(
 
 type Connection = Extract<AirflowReading, { kind: 'connection' }>['connection']
 
-/** The fields of a connection by Airflow's own names. */
+/** Returns a connection's fields under Airflow's field names. */
 function connectionFields(connection: Connection): Readonly<Record<string, Json | Sensitive<Json> | undefined>> {
   const { connType, description, host, login, password, schema, port, extra } = connection
   return { conn_type: connType, description, host, login, password, schema, port, extra }
@@ -37,7 +42,7 @@ function isEmpty(value: Json): boolean {
   return typeof value === 'object' && !Array.isArray(value) && Object.keys(value).length === 0
 }
 
-/** Names of the fields that are not the same in both, or only in one. */
+/** Returns the names of the fields that differ or exist in only one of the two sets. */
 export function differingFields(
   a: Readonly<Record<string, string>>,
   b: Readonly<Record<string, string>>,

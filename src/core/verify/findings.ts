@@ -1,27 +1,30 @@
 /**
- * What verification finds, as plain data: it can be shown here, printed as JSON or sent to another process. No finding
- * holds a value; digests mean something only to whoever has the key of the run.
+ * The results of a verification as plain data that can be displayed, printed as JSON or sent to another process.
+ * Findings never contain a value, and digests are meaningless without the run's key.
  */
 import type { DeclaredEntry, RolePurpose, ValueProblem } from '../../hub/index.ts'
 
-/** One look-up that Airflow will make. */
+/** A lookup that Airflow will perform. */
 export interface Lookup {
   readonly kind: 'connection' | 'variable' | 'option'
-  /** conn_id, variable key, or an option of Airflow's own: `core.fernet_key`. */
+  /** The conn_id, the variable key, or an Airflow option such as `core.fernet_key`. */
   readonly id: string
   readonly project: string
-  /** The request without `/v1/`: `secret/data/airflow/connections/x`. */
+  /** The request path without `/v1/`, such as `secret/data/airflow/connections/x`. */
   readonly request: string
-  /** Declared `external`: no apply can write it. */
+  /** True if the entry is declared `external`, so an apply never writes it. */
   readonly external?: boolean
-  /** Where teams have roles: the one that makes it. A shared object is looked up once for each of its readers. */
+  /**
+   * The role that performs the lookup. Set only if teams have their own roles. A shared entry is looked up once per
+   * role that reads it.
+   */
   readonly role?: string
 }
 
 export type LookupOutcome =
   /**
-   * Airflow gets it. `digests`: one for each field that it gets, when a key was given. `warning`: the other provider
-   * versions could not read it.
+   * Airflow can read the entry. `digests` has one digest per field if a key was passed. `warning` is set if other
+   * provider versions could not read the entry.
    */
   | {
       readonly kind: 'resolved'
@@ -30,41 +33,47 @@ export type LookupOutcome =
       /** The path of a team's own entry, which Airflow finds before the shared one. */
       readonly hiddenBy?: string
     }
-  /** 404: Airflow says "isn't defined". `deleted`: the newest version is deleted or destroyed. */
+  /**
+   * Vault returned 404, which Airflow reports as "isn't defined". `deleted` is true if the newest version is deleted or
+   * destroyed.
+   */
   | { readonly kind: 'missing'; readonly deleted: boolean }
-  /** 403. */
+  /** Vault returned 403. */
   | { readonly kind: 'denied' }
-  /** It is there, but Airflow cannot read it, and says "isn't defined" as well. */
+  /** The entry exists but Airflow cannot parse it, which Airflow also reports as "isn't defined". */
   | { readonly kind: 'lost'; readonly reason: string }
-  /** The server did not answer as a Vault should. */
+  /** The server returned an unexpected response. */
   | { readonly kind: 'failed'; readonly text: string }
-  /** The role could not log in. `elsewhere`: it can do so only on another machine, and this says where. */
+  /** The role could not log in. If it can log in only from another machine, `elsewhere` says where. */
   | { readonly kind: 'untried'; readonly elsewhere?: string | undefined }
 
 export interface LookupFinding extends Lookup {
   readonly outcome: LookupOutcome
-  /** Set if the entry is missing, and `plenum restore` brings it back. */
+  /** Set if the entry is missing and `plenum restore` can restore it. */
   readonly restoreHint?: string
 }
 
-/** What a role must and must not be able to do, and whether that holds. */
+/** The result of one check of what a role must or must not be able to do. */
 export interface IsolationFinding {
   /** The role's name in Vault. */
   readonly role: string
-  /** Whom the role serves. */
+  /** The purpose of the role, such as Airflow or a project's services. */
   readonly subject: RolePurpose
   readonly expected: 'login' | 'found' | 'miss' | 'refused' | 'gone'
-  /** `GET secret/data/projects/trading/api_keys` */
+  /** For example `GET secret/data/projects/trading/api_keys`. */
   readonly request: string
-  /** `undefined`: it holds. */
+  /** Undefined if the check passed. */
   readonly problem: { readonly text: string; readonly hint: string | undefined } | undefined
-  /** The problem is only that this machine cannot try it. */
+  /** True if the only problem is that the check cannot run from this machine. */
   readonly isUntried?: true
-  /** It was not tried because there is no token of the role's platform here, which is normal outside a pod. */
+  /**
+   * True if the check did not run because this machine has no platform token for the role, which is normal outside a
+   * pod.
+   */
   readonly lacksToken?: true
 }
 
-/** A value that its reader gets, but that is malformed or missing from its entry. */
+/** A problem in an entry that its client can read: a field's value is malformed or missing. */
 export type ValueFinding = Pick<DeclaredEntry, 'kind' | 'id' | 'project'> & ValueProblem
 
 export interface VerifyReport {

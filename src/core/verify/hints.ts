@@ -1,17 +1,17 @@
-/** Hints about an entry in Vault that its reader does not get. */
+/** Hints for an entry that its client cannot read from Vault. */
 import { EXTERNAL_HINT } from '../../hub/index.ts'
 
-/** For a 404. When a reference leads nowhere or a question was not answered, `plenum apply` says so itself. */
+/** Returns the hint for a 404. `plenum apply` itself reports broken references and unanswered prompts. */
 export function missingHint(external: boolean): string {
   return external
     ? EXTERNAL_HINT
-    : 'it is declared and not in Vault: `plenum apply` writes it, or says what is in the way'
+    : 'the entry is declared but missing from Vault: run `plenum apply` to write it, or to see why it cannot be written'
 }
 
 /**
- * For a 403: the policy lost a rule, or the role lost its policy. What has no mark of Plenum is overwritten only with
- * `--overwrite`.
+ * Returns the hint for a 403, which means that the policy lost a rule or the role lost its policy. Anything without
+ * Plenum's marks is only overwritten with `--overwrite`.
  */
 export function deniedHint(role: string): string {
-  return `policy or role ${role} is not as declared: \`plenum apply\` corrects it, with --overwrite also what somebody else changed; a revocation stays until it is lifted`
+  return `policy or role ${role} does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum); a revocation stays in effect until it is lifted`
 }

@@ -1,9 +1,9 @@
 /**
- * Verification: whether secrets in Vault reach those who need them, and nobody else.
+ * Verifies that the secrets in Vault can be read by the clients that need them, and by no one else.
  *
- *   verify         makes the requests that Airflow and the projects will make, with their own credentials
- *   arrival        proves an import: compares what the reader gets with what the source had
- *   real-backend   compares the results with what a real Airflow gets
+ *   verify         sends the requests that Airflow and the projects will send, with their own credentials
+ *   arrival        verifies an import by comparing what each client reads with the source
+ *   real-backend   compares the results with those of a real Airflow installation
  */
 export { type ArrivalFinding, type ArrivalOutcome, type ExpectedObject, proveArrival } from './arrival.ts'
 export type { VerifyReport } from './findings.ts'

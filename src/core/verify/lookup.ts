@@ -1,7 +1,7 @@
 /**
- * Makes one look-up as Airflow does: the request of its VaultBackend, with Airflow's role, and the provider's reading
- * of the answer. The declared version of the provider decides whether it succeeds. When the other generation of
- * providers could not read the entry, that is only a warning; it matters because hubs upgrade.
+ * Performs one lookup the way Airflow does: sends the VaultBackend's request with Airflow's role, and parses the
+ * response as the provider would. Success depends on the declared provider version. If the other generation of
+ * providers could not read the entry, the lookup succeeds with a warning, because the hub may upgrade later.
  */
 import {
   type AirflowReading,
@@ -25,7 +25,7 @@ import type { Lookup, LookupOutcome } from './findings.ts'
 
 interface PlannedLookup extends Lookup {
   readonly path: string
-  /** Paths that Airflow asks first, and where it should find nothing. */
+  /** Paths that Airflow tries first. They should be empty. */
   readonly before?: readonly string[]
 }
 
@@ -33,7 +33,10 @@ interface DeclaredLookup extends PlannedLookup {
   readonly entry: DeclaredEntry
 }
 
-/** Every connection, variable and option that this role is to get, also those that somebody else writes. */
+/**
+ * Returns a lookup for every connection, variable and option that the role should be able to read, including external
+ * entries.
+ */
 export function lookupsOf(hub: Hub, { name, purpose }: HubRole): DeclaredLookup[] {
   const { entries, vault, airflow } = hub
   const lookup = (kind: Lookup['kind'], id: string, entry: DeclaredEntry): DeclaredLookup => {
@@ -56,7 +59,7 @@ export function lookupsOf(hub: Hub, { name, purpose }: HubRole): DeclaredLookup[
   ]
 }
 
-/** Called with what a reader gets at the path of an entry or of its copy. */
+/** Called with the result of each read of an entry or its copy. */
 export type OnRead = (path: string, read: SecretRead) => void
 
 export interface LookupOptions {
@@ -98,7 +101,7 @@ export async function makeLookup(
   }
 }
 
-/** What Airflow gets from a stored entry. Pure. */
+/** Returns the outcome of Airflow reading the stored data of an entry. Pure. */
 export function judgeStored(
   lookup: Lookup,
   data: SecretData,
@@ -111,15 +114,16 @@ export function judgeStored(
   return {
     kind: 'resolved',
     digests: key === undefined ? {} : digestsOf(reading, key),
-    warning: other.kind === 'lost' ? `${OTHER[generation].providers} would lose it: ${other.reason}` : undefined,
+    warning:
+      other.kind === 'lost' ? `${OTHER[generation].providers} cannot read this entry: ${other.reason}` : undefined,
   }
 }
 
 const OTHER: Readonly<
   Record<ProviderGeneration, { readonly generation: ProviderGeneration; readonly providers: string }>
 > = {
-  constructor: { generation: 'json', providers: 'providers from 4.7.2 on' },
-  json: { generation: 'constructor', providers: 'providers up to 4.7.1' },
+  constructor: { generation: 'json', providers: 'provider versions 4.7.2 and later' },
+  json: { generation: 'constructor', providers: 'provider versions 4.7.1 and earlier' },
 }
 
 export function readAs(

@@ -1,4 +1,7 @@
-/** Explains from the settings and environment of a real Airflow why it does not get what Vault has for it. Pure. */
+/**
+ * Examines the settings and environment of a real Airflow installation to explain why it cannot read its entries from
+ * Vault. Pure.
+ */
 import type { AskedBackend } from './real-backend.ts'
 
 export interface Cause {
@@ -6,38 +9,43 @@ export interface Cause {
   readonly hint: string
 }
 
-/** `settingsFile`: the file with the settings that Plenum wrote for this Airflow. */
+/**
+ * Returns the likely causes of failed lookups. `settingsFile` is the settings file that Plenum wrote for this Airflow.
+ */
 export function causesOf(asked: AskedBackend, settingsFile: string): readonly Cause[] {
-  const { backend, isVault, backendFrom = 'its configuration', kwargsFrom = 'its configuration' } = asked
-  const startWith = `start Airflow with the settings of ${settingsFile}`
+  const { backend, isVault, backendFrom = "Airflow's configuration", kwargsFrom = "Airflow's configuration" } = asked
+  const startWith = `start Airflow with the settings in ${settingsFile}`
   if (!isVault) {
-    const text = `${backendFrom} names ${backend}, which is not VaultBackend`
-    return [{ text, hint: `remove it there, and ${startWith}` }]
+    const text = `${backendFrom} selects the secrets backend ${backend} instead of VaultBackend`
+    return [{ text, hint: `remove that setting and ${startWith}` }]
   }
   const { differing, host, proxy, variables } = asked
   const causes: Cause[] = []
   if (differing.length > 0)
     causes.push({
-      text: `${kwargsFrom} has other keyword arguments than Plenum wrote: ${differing.join(', ')}`,
-      hint: `remove it there, and ${startWith}`,
+      text: `${kwargsFrom} has keyword arguments that differ from those written by Plenum: ${differing.join(', ')}`,
+      hint: `remove that setting and ${startWith}`,
     })
   if (proxy !== undefined)
     causes.push({
-      text: `${proxy} sends its requests for ${host} to a proxy`,
+      text: `${proxy} routes Airflow's requests for ${host} through a proxy`,
       hint: `add ${host} to NO_PROXY for Airflow`,
     })
   if (variables.length > 0)
     causes.push({
-      text: `${variables.join(', ')} ${variables.length === 1 ? 'decides' : 'decide'} what its keyword arguments leave open`,
-      hint: 'check that the value is right for this Vault, or unset it for Airflow',
+      text: `the backend takes settings that are not in its keyword arguments from the environment ${variables.length === 1 ? 'variable' : 'variables'} ${variables.join(', ')}`,
+      hint: "check that each value is correct for this Vault, or unset it in Airflow's environment",
     })
   return causes
 }
 
-/** Why Airflow does not find these options, whatever else it gets. */
+/**
+ * Returns a cause for each option that Airflow looks up in Vault and does not find. These are reported even if all
+ * other lookups succeed.
+ */
 export function lostOptionCauses({ lostOptions }: AskedBackend): readonly Cause[] {
   return lostOptions.map((setting) => ({
-    text: `${setting} names a secret that Airflow does not find in Vault: it uses a default instead`,
-    hint: 'name the secret that has the option below airflow.options of plenum.yaml, and remove the setting',
+    text: `${setting} refers to a secret that Airflow cannot find in Vault, so Airflow uses the default value`,
+    hint: 'map the option to its secret under airflow.options in plenum.yaml, and remove the setting',
   }))
 }

@@ -1,16 +1,17 @@
 /**
- * The Python program that asks the secrets backend of a real Airflow, in the way that tasks of that Airflow do.
+ * The Python program that queries the secrets backend of a real Airflow installation the same way its tasks do.
  *
- * Invariants: no secret value leaves the process, only digests under a key that comes on standard input. Of an error
- * that may quote a value, only its class is printed. The program writes nothing into the folders of that Airflow.
+ * Invariants: no secret value leaves the process, only digests computed with a key that is passed on standard input. If
+ * an error message could include a value, only the error's class is printed. The program writes nothing to Airflow's
+ * folders.
  *
- * The program examines the environment itself, because the interpreter may be a script that runs Python in a container.
- * Only if this Airflow names no secrets backend at all, it gets Plenum's settings, as if it had been started with them.
+ * The program inspects the environment itself, because the interpreter may be a script that runs Python in a container.
+ * It applies Plenum's settings only if Airflow has no secrets backend configured.
  *
- * Digests are as `base/sensitive/fingerprint.ts` makes them: HMAC-SHA-256 of JSON text with keys in code-unit order and
- * numbers as ECMAScript writes them.
+ * Digests match `base/sensitive/fingerprint.ts`: HMAC-SHA-256 of JSON text, with keys in code-unit order and numbers in
+ * ECMAScript format.
  */
-/** Airflow prints to stdout too. Only lines with this mark are answers of the program. */
+/** The prefix of the program's result lines, which separates them from Airflow's own output on stdout. */
 export const ANSWER_MARK = 'plenum-answer:'
 
 export const REAL_BACKEND_PROGRAM: string = String.raw`
@@ -60,7 +61,7 @@ def canonical(value):
     return "{" + ",".join(string(key) + ":" + canonical(value[key]) for key in keys) + "}"
 
 class Settings:
-    """Where this Airflow's settings come from. Airflow itself says what they are."""
+    """Finds where each Airflow setting is configured. The effective values come from Airflow itself."""
 
     def __init__(self, scratch):
         home = self.expand(os.environ.get("AIRFLOW_HOME", "~/airflow"))
@@ -69,7 +70,7 @@ class Settings:
         if os.path.isfile(self.file):
             self.parser.read(self.file, encoding="utf-8")
         else:
-            # Airflow would write a configuration file there.
+            # Otherwise Airflow would create a configuration file at that path.
             os.environ["AIRFLOW_CONFIG"] = os.path.join(scratch, "airflow.cfg")
         if not os.path.isdir(home):
             os.environ["AIRFLOW_HOME"] = scratch
@@ -80,7 +81,7 @@ class Settings:
         return os.path.expanduser(os.path.expandvars(path))
 
     def find(self, section, option):
-        """How the option is given ("", "_cmd" or "_secret"), where, and the text there."""
+        """Returns the suffix of the option ("", "_cmd" or "_secret"), where it is set, and its value."""
         for suffix in ("", "_cmd", "_secret"):
             name = ("AIRFLOW__%s__%s%s" % (section, option, suffix)).upper()
             if os.environ.get(name):
@@ -95,7 +96,7 @@ class Settings:
         return self.find(section, option)[1]
 
 def own_backend():
-    """The backend that a task builds, its keyword arguments, and whether it is a VaultBackend."""
+    """Returns the backend that a task would use, its keyword arguments, and whether it is a VaultBackend."""
     from airflow.providers.hashicorp.secrets.vault import VaultBackend
     try:
         from airflow.sdk.configuration import get_custom_secret_backend
@@ -118,14 +119,14 @@ def own_backend():
     return backend, given, isinstance(backend, VaultBackend)
 
 def proxy_for(url, given):
-    """The variable that takes requests for this address elsewhere."""
+    """Returns the environment variable that routes requests for this URL through a proxy."""
     from requests.utils import get_environ_proxies, select_proxy
     proxy = None if given.get("proxies") else select_proxy(url, get_environ_proxies(url))
     names = (name for name, value in os.environ.items() if name.lower().endswith("_proxy") and value == proxy)
     return next(names, None)
 
 def lost_options(settings, backend, declared):
-    """Settings that leave an option to the secrets backend, which has nothing there. Airflow goes on with a default."""
+    """Yields the _secret settings that the backend cannot resolve. Airflow falls back to a default for them."""
     for section, option in sorted(airflow.configuration.conf.sensitive_config_values):
         suffix, place, key = settings.find(section, option)
         if suffix != "_secret" or section + "." + option in declared:
@@ -144,7 +145,7 @@ TAKEN = {
 }
 
 def serve_token(path, jwt):
-    """The provider takes a platform's token only from a file, and this one must not be on disk."""
+    """Serves the token from memory: the provider reads it only from a file, but it must not be written to disk."""
     open_file = builtins.open
     builtins.open = lambda file, *args, **kwargs: io.StringIO(jwt) if file == path else open_file(file, *args, **kwargs)
 
@@ -168,12 +169,12 @@ def ask(order, digest, settings):
         "backendFrom": settings.place(section, prefix + "backend"),
         "kwargsFrom": settings.place(section, prefix + "backend_kwargs"),
     }
-    # Airflow 3: what is imported here is what servers and tasks import.
+    # Airflow 3: import the same modules that servers and tasks import.
     os.environ.setdefault("_AIRFLOW_PROCESS_CONTEXT", "server")
-    # Airflow asks for these while it starts, and would end before anybody could tell what is wrong.
+    # Hide the _SECRET variables at first: Airflow resolves them at startup and would fail before the cause is known.
     late = {name: os.environ.pop(name) for name in list(os.environ) if re.fullmatch("AIRFLOW__.+_SECRET", name)}
     try:
-        # This import builds the backend once already, and raises what that raises.
+        # This import already creates the backend once, so it can raise the errors of the backend.
         global airflow
         import airflow.configuration
         os.environ.update(late)

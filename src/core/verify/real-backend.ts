@@ -1,10 +1,10 @@
 /**
- * Asks the secrets backend of a real Airflow for the same entries, and compares its answers with Plenum's own look-ups.
- * This file makes the input of the Python program (`real-backend-program.ts`) and reads its answer; the caller starts
+ * Compares Plenum's lookups with the same lookups through the secrets backend of a real Airflow installation. This
+ * module builds the input for the Python program (`real-backend-program.ts`) and parses its output. The caller starts
  * Python.
  *
- * Airflow builds the backend from its own configuration. So the settings, the command that reads the kwargs file, the
- * way to Vault and the login are tested too.
+ * Airflow builds the backend from its own configuration, so this also tests the settings, the command that reads the
+ * kwargs file, the network path to Vault, and the login.
  */
 import { type AirflowSettings, environmentName } from '../../airflow/index.ts'
 import { withInlineKwargs } from '../../airflow/settings.ts'
@@ -17,7 +17,7 @@ import { parseRecord } from '../../base/json/record.ts'
 export type RealOutcome =
   | { readonly kind: 'found'; readonly digests: Readonly<Record<string, string>> }
   | { readonly kind: 'missing' }
-  /** The class of the exception that Airflow would log before it says "isn't defined". */
+  /** The lookup raised an exception. `error` is its class, which Airflow would log before reporting "isn't defined". */
   | { readonly kind: 'raised'; readonly error: string }
 
 export type RealAnswer =
@@ -28,51 +28,57 @@ export type RealAnswer =
       readonly asked: AskedBackend
       readonly outcomes: ReadonlyMap<string, RealOutcome>
     }
-  /** The backend could not be built at all. `kwargsFrom`: the setting that has its keyword arguments. */
+  /** The backend could not be created. `kwargsFrom` is the setting that contains its keyword arguments. */
   | { readonly kind: 'broken'; readonly reason: string; readonly kwargsFrom: string | undefined }
 
-/** The secrets backend that an Airflow uses, and what decides how that reaches Vault. */
+/** The secrets backend that Airflow uses, and the settings that affect how it connects to Vault. */
 export interface AskedBackend {
-  /** `airflow.providers.hashicorp.secrets.vault.VaultBackend` */
+  /** The backend's class, such as `airflow.providers.hashicorp.secrets.vault.VaultBackend`. */
   readonly backend: string
   readonly isVault: boolean
   /**
-   * The settings that name the backend and its keyword arguments: `AIRFLOW__SECRETS__BACKEND`, `[secrets] backend in
-   * …/airflow.cfg`.
+   * Where the backend and its keyword arguments are configured, such as `AIRFLOW__SECRETS__BACKEND` or `[secrets]
+   * backend in …/airflow.cfg`.
    */
   readonly backendFrom: string | undefined
   readonly kwargsFrom: string | undefined
-  /** Keyword arguments that are not as Plenum wrote them. */
+  /** The names of the keyword arguments that differ from those written by Plenum. */
   readonly differing: readonly string[]
-  /** Vault's host, as that Airflow has it. */
+  /** The Vault host that Airflow connects to. */
   readonly host: string
-  /** The variable that sends requests for this host through a proxy. */
+  /** The environment variable that routes requests for this host through a proxy, if any. */
   readonly proxy: string | undefined
-  /** Environment variables that it uses because its keyword arguments leave something open: `VAULT_CACERT`. */
+  /**
+   * Environment variables, such as `VAULT_CACERT`, that the backend uses because the corresponding keyword argument is
+   * not set.
+   */
   readonly variables: readonly string[]
-  /** Settings that leave an option to the backend, which does not have it. Airflow then goes on with a default. */
+  /** Settings that look up an option in the backend and find nothing. Airflow then falls back to a default. */
   readonly lostOptions: readonly string[]
 }
 
 export interface RealFinding extends Lookup {
-  /** `undefined`: the real backend gets the same. */
+  /** How the real backend's result differs from Plenum's. Undefined if they match. */
   readonly difference: string | undefined
 }
 
 export interface RealBackendOrder {
   readonly lookups: readonly Lookup[]
   readonly key: FingerprintKey
-  /** The settings for an Airflow that names no secrets backend. */
+  /** The settings to use if Airflow has no secrets backend configured. */
   readonly settings: AirflowSettings
-  /** The keyword arguments that Plenum wrote for it, by name; empty when they are not known. */
+  /** The backend's keyword arguments as written by Plenum. Empty if they are unknown. */
   readonly kwargs: Sensitive<Readonly<Record<string, Json>>>
-  /** The backend gets `kwargs`, in place of those that the settings have or lead to. */
+  /** If true, the backend uses `kwargs` instead of the keyword arguments that the settings contain or refer to. */
   readonly replacesKwargs?: boolean
-  /** The backend reads this token when it opens that path. No such file is written. */
+  /** A token that the backend receives when it opens `path`. The file is never written to disk. */
   readonly token?: { readonly path: string; readonly jwt: Sensitive<string> } | undefined
 }
 
-/** What goes to the program's standard input. It holds the key: never a file, never an argument. */
+/**
+ * Builds the Python program's standard input. It contains the digest key, so it must never be written to a file or
+ * passed as an argument.
+ */
 export function realBackendInput({ lookups, key, settings, kwargs, replacesKwargs, token }: RealBackendOrder): string {
   const given = replacesKwargs === true ? withInlineKwargs(settings, kwargs.reveal()) : settings
   const digests = Object.entries(kwargs.reveal()).map(([name, value]) => [name, fingerprint(sensitive(value), key)])
@@ -101,7 +107,7 @@ export function parseRealAnswer(stdout: string): RealAnswer {
     if (outcome !== undefined) outcomes.set(keyOf({ kind: String(record['kind']), id: String(record['id']) }), outcome)
   }
   return versions === undefined || asked === undefined
-    ? { kind: 'broken', reason: 'it ended without an answer', kwargsFrom: undefined }
+    ? { kind: 'broken', reason: 'Python exited without returning a result', kwargsFrom: undefined }
     : { kind: 'answers', ...versions, asked, outcomes }
 }
 
@@ -127,7 +133,7 @@ function textsOf(value: unknown): readonly string[] {
   return Array.isArray(value) ? value.map(String) : []
 }
 
-/** Compares Plenum's own look-ups with what the real backend got. Pure. */
+/** Compares Plenum's own lookups with the results from the real backend. Pure. */
 export function compareReal(
   lookups: readonly LookupFinding[],
   outcomes: ReadonlyMap<string, RealOutcome>,
@@ -139,12 +145,12 @@ export function compareReal(
 }
 
 function differenceOf(ours: LookupFinding['outcome'], real: RealOutcome | undefined): string | undefined {
-  if (real === undefined) return 'it gave no answer'
-  if (ours.kind !== 'resolved') return real.kind === 'found' ? 'it finds a value, but Plenum does not' : undefined
-  if (real.kind === 'missing') return 'it finds nothing'
-  if (real.kind === 'raised') return `it raises ${real.error}`
+  if (real === undefined) return 'returned no result'
+  if (ours.kind !== 'resolved') return real.kind === 'found' ? 'found a value, but Plenum did not' : undefined
+  if (real.kind === 'missing') return 'found nothing'
+  if (real.kind === 'raised') return `raised ${real.error}`
   const different = differingFields(ours.digests, real.digests)
-  return different.length === 0 ? undefined : `it gets a different ${different.join(', ')}`
+  return different.length === 0 ? undefined : `returned a different value for ${different.join(', ')}`
 }
 
 const ASKED_KINDS: ReadonlySet<string> = new Set<Lookup['kind']>(['connection', 'variable', 'option'])

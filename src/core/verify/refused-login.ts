@@ -1,27 +1,26 @@
 /**
- * Explains why a role cannot log in. Vault gives the same answer to every wrong secret_id, and another one to
- * everything that it does not explain. When Plenum may read the role and the secret_id in Vault, their settings show
- * the reason. Pure.
+ * Explains why a role cannot log in. Vault returns one generic error for every invalid secret ID and another for all
+ * other denials. If Plenum can read the role and the secret ID from Vault, their settings show the reason. Pure.
  */
 import type { PlatformLogin } from '../../hub/index.ts'
 import type { JsonRecord, SecretIdInfo, VaultError } from '../../vault/index.ts'
 
-/** What Plenum could read about a role, and about the secret_id that the hub has for it. */
+/** What Plenum could read from Vault about a role and the hub's secret ID for it. */
 export interface RoleFacts {
-  /** Undefined: there is no such role. */
+  /** The role's settings. Undefined if the role does not exist. */
   readonly settings: JsonRecord | undefined
-  /** Whether the role_id that the hub has is the role's. */
+  /** Whether the hub's stored role ID matches the one in Vault. */
   readonly isItsRoleId: boolean
-  /** Undefined: Vault does not have it any more. */
+  /** Information about the secret ID. Undefined if it no longer exists in Vault. */
   readonly secretId: SecretIdInfo | undefined
-  /** By `plenum revoke`. Default false. */
+  /** True if the role was revoked with `plenum revoke`. Default false. */
   readonly isRevoked?: boolean
 }
 
 export interface LoginFacts {
-  /** Undefined if the role may not be read. */
+  /** Undefined if Plenum is not allowed to read the role. */
   readonly role: RoleFacts | undefined
-  /** Its revocation is pending. Default false. */
+  /** True if the role's revocation is pending. Default false. */
   readonly isBeingRevoked?: boolean
   /** The command that unlocks the role. Undefined if lockout is known to be off. */
   readonly unlock: string | undefined
@@ -34,56 +33,58 @@ export interface RefusedLogin {
 
 const DAY = 24 * 60 * 60
 
-/** `found`: undefined when nothing was read. Returns undefined when these credentials were not refused. */
+/**
+ * Explains a rejected login. `found` is undefined if no details could be read. Returns undefined if the error is not a
+ * rejection of the credentials.
+ */
 export function explainRefusedLogin(
   { code, errors }: Pick<VaultError, 'code' | 'errors'>,
   found: LoginFacts | undefined,
-  newCredentialsHint = '`plenum up` issues new ones',
+  newCredentialsHint = 'run `plenum up` to issue new ones',
 ): RefusedLogin | undefined {
   const facts = found?.role
-  if (found?.isBeingRevoked === true) return { text: 'its revocation is not finished, see `plenum revoke`' }
-  if (facts?.isRevoked === true) return { text: 'it is revoked, see `plenum revoke`' }
+  if (found?.isBeingRevoked === true) return { text: "the role's revocation is still pending; see `plenum revoke`" }
+  if (facts?.isRevoked === true) return { text: 'the role has been revoked; see `plenum revoke`' }
   if (code === 'vault-denied') return explainDenial(found)
   if (code !== 'vault-bad-request') return undefined
-  if (errors.some((text) => text.includes('source address'))) return { text: 'it may not log in from this address' }
-  return { text: explainWrong(facts), hint: `its role_id or secret_id is not good: ${newCredentialsHint}` }
+  if (errors.some((text) => text.includes('source address')))
+    return { text: 'the role is not allowed to log in from this address' }
+  return { text: explainWrong(facts), hint: `the role ID or secret ID is invalid: ${newCredentialsHint}` }
 }
 
-/** For a role that admits tokens of a platform. Vault's own message says what it did not accept. */
+/** Returns the hint for a rejected platform token. Vault's own error message gives the specific reason. */
 export function refusedTokenHint({ kind, tokenFile }: PlatformLogin): string {
-  return `${tokenFile} of this machine is not a token that airflow_auth.${kind} in plenum.yaml admits: correct that, or verify where Airflow runs`
+  return `the token in ${tokenFile} on this machine is not accepted by airflow_auth.${kind} in plenum.yaml: fix that setting, or verify on a machine that runs Airflow`
 }
 
 function explainDenial(found: LoginFacts | undefined): RefusedLogin {
   if (found !== undefined && found.unlock === undefined)
-    return { text: 'it may not log in from this address, or its auth method is disabled' }
+    return { text: 'the role is not allowed to log in from this address, or its auth method is disabled' }
   const settings = found?.role?.settings
   const isCertain = settings !== undefined && !isSome(settings['token_bound_cidrs'])
   const unlock =
     found?.unlock === undefined
-      ? 'run `plenum verify` for the unlock command'
-      : `have an administrator run \`${found.unlock}\``
+      ? 'run `plenum verify` to see the unlock command'
+      : `ask a Vault administrator to run \`${found.unlock}\``
   return {
-    text: `it is locked after too many failed logins, ${isCertain ? 'and all of its secret IDs are refused' : 'or may not log in from this address'}`,
-    hint: `stop whatever logs in with a retired secret ID, then wait until the lockout expires (15 minutes by default) or ${unlock}`,
+    text: `the role is locked out after too many failed logins, ${isCertain ? 'so all of its secret IDs are rejected' : 'or is not allowed to log in from this address'}`,
+    hint: `stop any client that still uses a retired secret ID, then wait until the lockout expires (15 minutes by default) or ${unlock}`,
   }
 }
 
 function explainWrong(facts: RoleFacts | undefined): string {
   if (facts === undefined)
-    return 'its secret_id has expired, has no uses left or was destroyed, or its role was created again'
+    return 'the secret ID has expired, has no uses left or was destroyed, or the role was recreated'
   const { settings, isItsRoleId, secretId } = facts
-  if (settings === undefined) return 'Vault has no such role'
-  if (!isItsRoleId) return 'its role was created again and has another role_id'
-  if (secretId !== undefined) return 'its secret_id is there and is refused anyway'
+  if (settings === undefined) return 'the role does not exist in Vault'
+  if (!isItsRoleId) return 'the role was recreated and has a new role ID'
+  if (secretId !== undefined) return 'the secret ID exists in Vault but was rejected'
   const [ttl, uses] = [Number(settings['secret_id_ttl']), Number(settings['secret_id_num_uses'])]
   const ends = [
-    ...(ttl > 0
-      ? [`has expired (the role gives it ${ttl >= DAY ? `${Math.round(ttl / DAY)} days` : `${ttl} s`})`]
-      : []),
-    ...(uses > 0 ? [`has no uses left (the role gives it ${uses})`] : []),
+    ...(ttl > 0 ? [`has expired (its TTL is ${ttl >= DAY ? `${Math.round(ttl / DAY)} days` : `${ttl} s`})`] : []),
+    ...(uses > 0 ? [`has no uses left (the limit is ${uses})`] : []),
   ]
-  return ends.length === 0 ? 'its secret_id was destroyed' : `its secret_id ${ends.join(', or ')}, or was destroyed`
+  return ends.length === 0 ? 'the secret ID was destroyed' : `the secret ID ${ends.join(', or ')}, or was destroyed`
 }
 
 function isSome(list: unknown): boolean {

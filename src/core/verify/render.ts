@@ -1,10 +1,10 @@
-/** Turns the report of a verification into text for people, and into a JSON document. Pure. */
+/** Renders a verification report as human-readable text or as a JSON document. Pure. */
 import type { Json } from '../../base/sensitive/index.ts'
 import type { LookupFinding, LookupOutcome, ValueFinding, VerifyReport } from './findings.ts'
 import { deniedHint, missingHint } from './hints.ts'
 import { table } from '../../base/text/table.ts'
 
-/** What the command line paints with; no other colour is used. */
+/** The colour functions used for terminal output. */
 export interface VerifyPaint {
   readonly bad: (text: string) => string
   readonly warn: (text: string) => string
@@ -20,12 +20,12 @@ export interface Line {
   readonly code?: 'value-malformed'
 }
 
-/** One line for each finding, with a hint below it, and the totals at the end. */
+/** Renders one line per finding, each followed by its hint, and then the totals. */
 export function renderVerify(report: VerifyReport, paint: VerifyPaint): string {
   return [...findingLines(report, paint), ...verifySums(report)].join('\n')
 }
 
-/** `11 of 11 look-ups resolve …`, `3 of 3 projects read their own secrets and nothing else`. */
+/** Returns the summary lines, such as `3 of 3 projects can read their own secrets and nothing else`. */
 export function verifySums({ lookups, isolation, provider, values = [] }: VerifyReport): string[] {
   const resolved = lookups.filter(({ outcome }) => outcome.kind === 'resolved').length
   const elsewhere = lookups.filter(
@@ -33,20 +33,20 @@ export function verifySums({ lookups, isolation, provider, values = [] }: Verify
   ).length
   const sums = [
     lookups.length === 0
-      ? 'no connection or variable is declared'
+      ? 'no connections or variables are declared'
       : elsewhere > 0
-        ? `${elsewhere} of ${lookups.length} look-ups were not tried: Airflow cannot log in from this machine`
-        : `${resolved} of ${lookups.length} look-ups resolve as Airflow makes them (provider ${provider}, ${lookups[0]?.role === undefined ? 'role airflow' : 'each with the role of its reader'})`,
+        ? `${elsewhere} of ${lookups.length} lookups were not tested: Airflow's role cannot log in from this machine`
+        : `${resolved} of ${lookups.length} Airflow lookups succeeded (provider ${provider}, ${lookups[0]?.role === undefined ? 'role airflow' : "each with its client's role"})`,
   ]
   const projects = new Map<string, boolean>()
   for (const { subject, problem } of isolation) {
     if (subject.kind === 'project')
       projects.set(subject.project, (projects.get(subject.project) ?? true) && problem === undefined)
   }
-  const well = [...projects.values()].filter((good) => good).length
+  const passed = [...projects.values()].filter((good) => good).length
   if (projects.size > 0)
     sums.push(
-      `${well} of ${projects.size} ${projects.size === 1 ? 'project reads its' : 'projects read their'} own secrets and nothing else`,
+      `${passed} of ${projects.size} ${projects.size === 1 ? 'project can read its' : 'projects can read their'} own secrets and nothing else`,
     )
   if (values.length > 0)
     sums.push(`${values.length} ${values.length === 1 ? 'value is' : 'values are'} malformed or missing`)
@@ -62,23 +62,23 @@ function isolationTotals(isolation: VerifyReport['isolation']): string[] {
     const roles = rolesOf(kind)
     const untried = isolation.filter(({ role, lacksToken }) => lacksToken === true && roles.includes(role)).length
     const total = `${roles.filter((role) => !broken.has(role)).length} of ${roles.length} ${what}`
-    return roles.length === 0 ? [] : [untried === 0 ? total : `${total} (${untried} not tried)`]
+    return roles.length === 0 ? [] : [untried === 0 ? total : `${total} (${untried} not tested)`]
   }
   const isMoving = rolesOf('team').length > 0 && rolesOf('airflow').length > 0
   return [
-    ...sum('team', "teams' roles read nothing of others but what is shared"),
-    ...sum('team-ci', "teams' pipelines are kept out of the folders of others"),
+    ...sum('team', 'team roles can read only their own and shared entries'),
+    ...sum('team-ci', "team pipelines are blocked from other teams' folders"),
     ...rolesOf('shared').flatMap((role) =>
-      broken.has(role) ? [] : "the API server's role reads only what is shared with all",
+      broken.has(role) ? [] : "the API server's role can read only entries that are shared with all teams",
     ),
     ...rolesOf('page').flatMap((role) =>
-      broken.has(role) ? [] : 'the role of the page inside Airflow lists entries and reads no values',
+      broken.has(role) ? [] : 'the role for the web UI inside Airflow can list entries but cannot read values',
     ),
-    ...(isMoving ? ['the hub is moving: role airflow still reads everything'] : []),
+    ...(isMoving ? ['the migration to team isolation is in progress: role airflow can still read everything'] : []),
   ]
 }
 
-/** What is wrong, before it is aligned and coloured. */
+/** Returns the report's problems as unformatted lines. */
 export function problemsOf(report: VerifyReport): Line[] {
   return [
     ...report.lookups.flatMap((lookup) => lookupLine(lookup, lookup.role ?? report.role)),
@@ -87,14 +87,14 @@ export function problemsOf(report: VerifyReport): Line[] {
   ]
 }
 
-/** Lines for what is wrong, and nothing else. */
+/** Returns the formatted lines for the report's problems, without the totals. */
 export function findingLines(report: VerifyReport, paint: VerifyPaint): string[] {
   return problemTable(problemsOf(report), paint)
 }
 
 export function problemTable(problems: readonly Line[], paint: VerifyPaint): string[] {
   const rows = problems.flatMap(({ mark, kind, name, text, hint }, index, lines) => {
-    // A hint that helps several lines in a row is given once, below the last.
+    // If consecutive lines have the same hint, show it once, after the last one.
     const hints = hint === undefined || hint === lines[index + 1]?.hint ? [] : hint.split('\n')
     const sign = mark === 'x' ? paint.bad(mark) : paint.warn(mark)
     return [[`${sign} ${kind}`, name, text], ...hints.map((line) => ['', '', paint.dim(line)])]
@@ -154,7 +154,9 @@ function lookupLine(
         : line(
             '!',
             outcome.warning,
-            external ? EXTERNAL_FORM : '`plenum apply --overwrite` writes a form that both can read',
+            external
+              ? EXTERNAL_FORM
+              : 'run `plenum apply --overwrite` to rewrite it in a format that all provider versions can read',
           )
     case 'missing': {
       const text = `404 on ${request}${outcome.deleted ? ': its newest version is deleted' : ''}`
@@ -165,21 +167,24 @@ function lookupLine(
     case 'lost':
       return line(
         'x',
-        `it is in Vault and Airflow cannot read it: ${outcome.reason}`,
+        `exists in Vault, but Airflow cannot read it: ${outcome.reason}`,
         external
           ? EXTERNAL_FORM
-          : 'Airflow says it is not defined; `plenum plan` shows what differs, `plenum apply --overwrite` writes it again',
+          : 'Airflow reports this entry as not defined; run `plenum plan` to see the differences, or `plenum apply --overwrite` to rewrite it',
       )
     case 'failed':
       return line('x', outcome.text)
     case 'untried':
-      return outcome.elsewhere === undefined ? [] : line('!', 'not tried from this machine', outcome.elsewhere)
+      return outcome.elsewhere === undefined ? [] : line('!', 'not tested from this machine', outcome.elsewhere)
   }
 }
 
-/** The hint for an `external` entry. plenum.yaml has no value for it, so only whoever writes it can correct it. */
+/**
+ * The hint for an `external` entry in the wrong format. plenum.yaml has no value for it, so only the entry's writer can
+ * fix it.
+ */
 const EXTERNAL_FORM =
-  'it is declared external: whoever writes it has to write another form, or import it with --overwrite'
+  'the entry is declared as external: change the format in the system that writes it, or import it with --overwrite'
 
 function valueLine({ kind, id, severity, text, hint }: ValueFinding): Line {
   return { mark: severity === 'error' ? 'x' : '!', kind, name: id, text, hint, code: 'value-malformed' }

@@ -1,4 +1,6 @@
-/** Checks that the values which a reader gets are usable: well-formed, and with every `prompt` field filled in. Pure. */
+/**
+ * Checks that the values a client reads are usable: they are well-formed and every `prompt` field has a value. Pure.
+ */
 import { isJsonObject, type JsonObject, parseJsonText } from '../../airflow/index.ts'
 import { type Json, visible } from '../../base/sensitive/index.ts'
 import { type DeclaredEntry, problemsOfData, splitFieldPath, type ValueProblem } from '../../hub/index.ts'
@@ -15,7 +17,10 @@ export function valueFindings(entry: DeclaredEntry, data: SecretData): ValueFind
   }))
 }
 
-/** Several roles may read one entry. The order does not depend on which request was answered first. */
+/**
+ * Removes the duplicates that occur when several roles read one entry, and sorts the findings so that their order is
+ * deterministic.
+ */
 export function distinctFindings(findings: readonly ValueFinding[]): ValueFinding[] {
   const byKey = new Map(findings.map((one) => [`${one.kind} ${one.id} ${one.text}`, one]))
   return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one)
@@ -29,18 +34,24 @@ export function isOk({ lookups, isolation, values = [] }: Omit<VerifyReport, 'ok
   )
 }
 
-/** For `up` and `adopt`, which also have to work for a hub whose values are placeholders. */
+/**
+ * Downgrades value problems to warnings. Used by `up` and `adopt`, which must also work for a hub with placeholder
+ * values.
+ */
 export function withValuesAsWarnings(report: VerifyReport): VerifyReport {
   const lenient = { ...report, values: (report.values ?? []).map((one) => ({ ...one, severity: 'warning' as const })) }
   return { ...lenient, ok: isOk(lenient) }
 }
 
-/** The roles that were not tried for lack of their platform's token. */
+/** Returns the roles that were not tested because their platform token is unavailable. */
 export function untriedRoles({ isolation }: VerifyReport): string[] {
   return isolation.flatMap(({ role, lacksToken }) => (lacksToken === true ? role : []))
 }
 
-/** For `up` and `adopt`, which run outside a pod. Whoever uses it must say that `untriedRoles` were left out. */
+/**
+ * Removes the results of untested roles from the report. Used by `up` and `adopt`, which run outside a pod. The caller
+ * must tell the user that the `untriedRoles` were skipped.
+ */
 export function withoutUntried(report: VerifyReport): VerifyReport {
   const untried = new Set(untriedRoles(report))
   const tried = {
@@ -52,19 +63,22 @@ export function withoutUntried(report: VerifyReport): VerifyReport {
 }
 
 function unanswered({ kind, id, fields }: DeclaredEntry, data: JsonObject): ValueProblem[] {
-  // Somebody else stored this connection as one URI, which `plan` reports.
+  // This connection was stored as a single URI outside Plenum. `plan` reports that.
   if (kind === 'connection' && ('conn_uri' in data || 'uri' in data)) return []
   return [...fields]
     .filter(([field, source]) => source.kind === 'prompt' && !has(data, splitFieldPath(field)))
     .map(([field]) => ({
       field,
       severity: 'error',
-      text: `${visible(field)} is declared with prompt and has no value`,
+      text: `${visible(field)} is declared as a prompt but has no value`,
       hint: `set it with \`plenum set ${visible(id)} ${visible(field)}\``,
     }))
 }
 
-/** `extra` may be stored as JSON text. */
+/**
+ * Returns whether a nested field exists. Strings are parsed as JSON along the way, because `extra` may be stored as
+ * JSON text.
+ */
 function has(value: Json | undefined, [key, ...below]: readonly string[]): boolean {
   if (key === undefined) return value !== undefined
   const object = typeof value === 'string' ? parseJsonText(value)?.value : value

@@ -1,11 +1,11 @@
 /**
- * Verifies a hub: its secrets reach those who need them, and nobody else. This is proved by the same requests that
- * Airflow and the projects' services will make, with their own credentials.
+ * Verifies that a hub's secrets can be read by the clients that need them, and by no one else. It sends the same
+ * requests that Airflow and the projects' services will send, with their own credentials.
  *
- * Invariant: the requests use no rights of Plenum's own and write nothing. Apart from logins there is one request for
- * each look-up, as VaultBackend makes it.
+ * Invariant: the requests never use Plenum's own permissions and write nothing. Apart from logins, there is one request
+ * per lookup, as in VaultBackend.
  *
- * Values are not compared with plenum.yaml, which `plan` does. So none of the references in that file is needed.
+ * Values are not compared with plenum.yaml (`plan` does that), so none of the file's references need to be resolved.
  */
 import { providerOf } from '../../airflow/index.ts'
 import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
@@ -33,22 +33,25 @@ import { distinctFindings, isOk, valueFindings } from './values.ts'
 export interface VerifyOptions {
   readonly hub: Hub
   readonly access: HubAccess
-  /** Only this project's look-ups are made, and only its services' role is checked beside Airflow's. Default: all. */
+  /** Limits verification to this project's lookups, its services' role and Airflow's role. Default: all projects. */
   readonly project?: string | undefined
   /**
-   * Makes a client that logs in as this role, or says why only another machine can. Called once for each role; the
-   * client is closed here.
+   * Creates a client that logs in as the role, or explains why the role can log in only from another machine. Called
+   * once per role. `verifyHub` closes the client.
    */
   readonly clientFor: (role: HubRole) => VaultClient | Elsewhere
-  /** Reads what explains a refused login, where that may be read. Default: nothing is read. */
+  /** Reads the details that explain a rejected login, if permissions allow. Default: no details are read. */
   readonly factsOf?: ((role: HubRole) => Promise<LoginFacts>) | undefined
-  /** The hint when a role's credentials are refused. Default: `plenum up`. */
+  /** The hint to show when a role's credentials are rejected. The default suggests `plenum up`. */
   readonly newCredentialsHint?: string | undefined
-  /** The hint when a role refuses its platform's token. Default: one about the token file. */
+  /** Returns the hint to show when a role's platform token is rejected. The default refers to the token file. */
   readonly refusedHintOf?: ((role: HubRole) => string | undefined) | undefined
-  /** Requests under way at once. */
+  /** The maximum number of concurrent requests. */
   readonly concurrency: Bound
-  /** The key for digests of what Airflow gets, which can then be compared. Default: no digests are made. */
+  /**
+   * The key for computing digests of the values that Airflow reads, so that they can be compared. Default: no digests
+   * are computed.
+   */
   readonly key?: FingerprintKey | undefined
   readonly onRead?: OnRead | undefined
   readonly onProgress?: ((done: number, total: number) => void) | undefined
@@ -59,7 +62,7 @@ export interface VerifyOptions {
 export class Elsewhere {
   readonly text: string
   readonly hint: string
-  /** The reason is that there is no token of the role's platform here. */
+  /** True if the reason is that this machine has no platform token for the role. */
   readonly lacksToken: boolean
 
   constructor(text: string, hint: string, lacksToken = false) {
@@ -69,12 +72,12 @@ export class Elsewhere {
   }
 }
 
-/** A role, what came of its first check, and what is left to do when it could log in. */
+/** A role with the result of its first check and, if it could log in, its client and remaining checks. */
 interface Entered {
   readonly role: HubRole
   readonly first: IsolationFinding
   readonly inside: { readonly client: VaultClient; readonly rest: readonly Check[] } | undefined
-  /** Where it can log in, when that is not here. */
+  /** Where the role can log in, if not from this machine. */
   readonly elsewhere?: string
 }
 
@@ -82,7 +85,7 @@ export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
   const { hub, access, project, concurrency, clientFor } = options
   const clients: VaultClient[] = []
   try {
-    // All clients first: a role without credentials stops everything before a request is made.
+    // Create all clients first, so that a role without credentials fails before any request is sent.
     const roles = [...checksOf(hub, access, project)].map(([role, checks]) => {
       const client = clientFor(role)
       if (!(client instanceof Elsewhere)) clients.push(client)
@@ -99,7 +102,7 @@ export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
 
 async function verifyEntered(entered: readonly Entered[], options: VerifyOptions): Promise<VerifyReport> {
   const { hub, project, concurrency, signal } = options
-  // Copies are compared with their originals by digests.
+  // With team roles, a key is always needed to compare copies with their originals by digest.
   const key = options.key ?? (hub.teams === undefined ? undefined : fingerprintKey())
   const readers = entered.filter(({ role }) => isReader(role.purpose))
   const part = project === undefined ? hub : hubOfProject(hub, project)
@@ -118,7 +121,7 @@ async function verifyEntered(entered: readonly Entered[], options: VerifyOptions
   const values: ValueFinding[] = []
   const checkValues = (entry: DeclaredEntry, data: SecretData) => void values.push(...valueFindings(entry, data))
 
-  /** The newest version at each path where it is deleted, but not destroyed. */
+  /** Maps each path whose newest version is deleted but not destroyed to that version number. */
   const deleted = new Map<string, number>()
   const onRead: OnRead = (path, read) => {
     if (read.kind === 'deleted' && !read.destroyed) deleted.set(path, read.version)
@@ -145,7 +148,7 @@ async function verifyEntered(entered: readonly Entered[], options: VerifyOptions
     })
     return count({ ...shown, outcome })
   })
-  // After all lookups, because the reader of a copy does not see the version of the original.
+  // Add restore hints after all lookups, because a role that reads a copy cannot see the original's version.
   const lookups = comparedWithOriginals(made, options).map((one, index) => {
     const hint = one.outcome.kind === 'missing' ? restoreHintOf(declared[index]?.lookup.entry) : undefined
     return hint === undefined ? one : { ...one, restoreHint: hint }
@@ -161,7 +164,10 @@ async function verifyEntered(entered: readonly Entered[], options: VerifyOptions
   return { ...report, ok: isOk(report) }
 }
 
-/** A look-up that gives something else than the original has failed: its copy is old, or another entry hides it. */
+/**
+ * Marks a lookup as failed if its result differs from the original entry, which means that the copy is outdated or
+ * another entry shadows it.
+ */
 function comparedWithOriginals(
   lookups: readonly LookupFinding[],
   { hub, access }: VerifyOptions,
@@ -178,16 +184,14 @@ function comparedWithOriginals(
     const { hiddenBy } = one.outcome
     const advice =
       hiddenBy === undefined
-        ? '`plenum apply` renews an old copy, and says what to do about one that somebody else wrote'
-        : `its team has an entry of its own at ${hiddenBy}. Save that under another id, then delete it in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
-    const text = `role ${one.role} gets another ${fields.join(', ')} than the original has: ${advice}`
+        ? 'run `plenum apply` to update an outdated copy, or to see what to do about a copy that was changed outside Plenum'
+        : `the role's team has its own entry at ${hiddenBy}. Save that entry under another ID, then delete it in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
+    const text = `role ${one.role} reads a value for ${fields.join(', ')} that differs from the original: ${advice}`
     return fields.length === 0 ? one : { ...one, outcome: { kind: 'failed', text } }
   })
 }
 
-/**
- * Makes the first check of a role, which also logs in. If the login fails, the other checks of the role are not made.
- */
+/** Runs a role's first check, which also logs it in. If the login fails, the role's other checks are skipped. */
 async function enter(
   role: HubRole,
   client: VaultClient,
@@ -208,7 +212,7 @@ async function enter(
     }
     const why = explainRefusedLogin(error, isRefused ? await factsOf?.(role) : undefined, newCredentialsHint)
     const problem = {
-      text: `cannot log in: ${why === undefined ? error.message : `${why.text} (Vault says ${error.status ?? ''})`}`,
+      text: `cannot log in: ${why === undefined ? error.message : `${why.text} (Vault returned ${error.status ?? ''})`}`,
       hint: why?.hint,
     }
     return { role, first: loginFinding(role, first, problem), inside: undefined }
@@ -217,7 +221,7 @@ async function enter(
 
 function leaveOut(role: HubRole, { text, hint, lacksToken }: Elsewhere, [first]: readonly Check[]): Entered {
   if (first === undefined) throw new Error(`no checks for role ${role.name}`)
-  const problem = { text: `its rights were not tried from this machine: ${text}`, hint }
+  const problem = { text: `permissions were not tested from this machine: ${text}`, hint }
   const finding = { ...loginFinding(role, first, problem), isUntried: true as const, ...(lacksToken && { lacksToken }) }
   return { role, first: finding, inside: undefined, elsewhere: hint }
 }

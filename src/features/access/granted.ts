@@ -1,4 +1,4 @@
-/** Reads who holds which policies in a hub's Vault, and notes what the token may not see. */
+/** Reads who holds which policies in a hub's Vault, and records the paths that the token cannot read. */
 import { type Granted, widestAcl } from './model/holders.ts'
 import { holderFolders } from '../../core/access/rights.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -13,7 +13,7 @@ import { warn } from '../../core/runtime/observer.ts'
 
 const CLOSED: readonly string[] = ['vault-denied', 'vault-unsupported']
 
-/** Holders that are known to have nothing to do with the hub are left out. */
+/** Returns the policy holders and their policies. Omits holders that are known to be unrelated to the hub. */
 export async function readGranted(session: Session): Promise<Granted & { readonly unseen: readonly string[] }> {
   const { hub, client, signal, mount, observer } = session
   const unseen: string[] = []
@@ -55,8 +55,8 @@ export async function readGranted(session: Session): Promise<Granted & { readonl
   if (unseen.length > 0)
     warn(
       observer,
-      `these could not be read or judged, and may grant more: ${unseen.join(', ')}`,
-      "an administrator's token reads them all",
+      `could not read or evaluate these paths, which may grant more access: ${unseen.join(', ')}`,
+      "use an administrator's token to read all of them",
       'access-unseen',
     )
   return { holders, policies, unseen }

@@ -1,2 +1,2 @@
-/** What other features use of `access`. */
+/** The exports of `access` that other features use. */
 export { readLastReview } from './last-review.ts'

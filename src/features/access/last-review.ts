@@ -1,4 +1,4 @@
-/** The record of a hub's last access review in its Vault, for the reminder and for whoever watches the hub. */
+/** Stores a record of the last access review in the hub's Vault, for the reminder and for monitoring. */
 import { z } from 'zod'
 import { type Hub, ownFolder } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
@@ -11,7 +11,7 @@ export interface LastReview {
   readonly dueAt: number
   /** Whether the logs covered the period. */
   readonly isCovered: boolean
-  /** How many grants could go. */
+  /** The number of unused grants that could be removed. */
   readonly unused: number
 }
 
@@ -22,12 +22,15 @@ const STORED = z.object({
 
 const pathOf = (hub: Hub) => `${ownFolder(hub)}/access-review`
 
-/** Undefined before the first review. */
+/** Returns the last access review, or undefined if there has been none. */
 export async function readLastReview(client: VaultClient, hub: Hub): Promise<LastReview | undefined> {
   return (await read(client, hub)).last
 }
 
-/** A review with gaps does not put off the date on which the next is due, and a short one does not bring it forward. */
+/**
+ * Stores a review. A review with log gaps does not postpone the next due date, and a review of a short period does not
+ * make it earlier.
+ */
 export async function recordReview(client: VaultClient, hub: Hub, review: LastReview): Promise<void> {
   const { last, cas } = await read(client, hub)
   const dueAt = review.isCovered ? Math.max(review.dueAt, last?.dueAt ?? 0) : (last?.dueAt ?? review.dueAt)
@@ -39,7 +42,11 @@ async function read(client: VaultClient, hub: Hub): Promise<{ last?: LastReview;
   if (found.kind !== 'found') return { cas: found.kind === 'absent' ? 0 : found.version }
   const { data } = STORED.safeParse(found.data.reveal())
   if (data !== undefined) return { last: data.last, cas: found.version }
-  throw new CommandError('access-record-format', `${hub.vault.mount}/${pathOf(hub)} is no record of version 1`, {
-    hint: 'use the newer Plenum that wrote it, or delete the record',
-  })
+  throw new CommandError(
+    'access-record-format',
+    `${hub.vault.mount}/${pathOf(hub)} is not a valid access review record (expected format version 1)`,
+    {
+      hint: 'use the newer Plenum release that wrote it, or delete the record',
+    },
+  )
 }

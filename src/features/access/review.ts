@@ -1,4 +1,4 @@
-/** Compares what Vault grants with what its audit logs show, writes the report, and records that this was done. */
+/** Compares Vault's grants with its audit logs, writes the report, and records the review in Vault. */
 import { statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type AccessReview, reportFiles } from './model/report.ts'
@@ -22,17 +22,17 @@ import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 export interface ReviewOptions extends EntryOptions {
   /** Unix milliseconds. Default: 90 days ago. */
   readonly since?: number | undefined
-  /** For how many milliseconds a node may be silent without that being a gap in its log. */
+  /** How long, in milliseconds, a node may log nothing before that counts as a gap. */
   readonly maxSilence?: number | undefined
   readonly auditLog?: readonly string[] | undefined
-  /** Each report gets a new folder in this one. Default: `reviews` in `.plenum`. */
+  /** The parent folder in which each report gets a new folder. Default: `.plenum/reviews`. */
   readonly out?: string | undefined
 }
 
 const QUARTER = 90 * 86_400_000
 const MEBIBYTE = 2 ** 20
 
-/** It takes no grant away. @throws {CommandError | VaultError} */
+/** Runs an access review and writes its report. Does not revoke any grant. @throws {CommandError | VaultError} */
 export async function reviewAccess(
   open: OpenHub,
   options: ReviewOptions,
@@ -40,11 +40,11 @@ export async function reviewAccess(
   const { hub, environment } = open
   const until = Date.now()
   const { since = until - QUARTER, maxSilence, observer, signal } = options
-  if (since >= until) throw wrongCall('--since lies in the future', 'give 90d, or a past date')
+  if (since >= until) throw wrongCall('--since must be in the past', 'pass a duration such as 90d, or a past date')
   const { logs, writers } = await openAuditLogs(open, options.auditLog, signal)
   if (logs.length === 0)
-    throw new CommandError('access-no-log', `this machine has no audit log of environment ${environment}`, {
-      hint: 'give --audit-log the audit file of each node, or its folder',
+    throw new CommandError('access-no-log', `no audit log for environment ${environment} found on this machine`, {
+      hint: "pass each node's audit log file or folder with --audit-log",
     })
   const { granted, ...vault } = await inSession(open, options, 'look', async (session) => ({
     granted: await readGranted(session),
@@ -87,13 +87,19 @@ export async function reviewAccess(
   for (const [file, text] of Object.entries(reportFiles(review))) writePrivateFile(join(folder, file), text)
 
   const unused = grants.filter(({ verdict }) => verdict === 'unused').length
-  // A review of one week puts the next off by a week, so that no time goes unreviewed.
+  // The next review is due after the length of the reviewed period (at most a quarter), so that no time goes
+  // unreviewed.
   const last = { at: until, dueAt: until + Math.min(QUARTER, until - since), isCovered, unused }
   const recorded = await inSession(open, options, 'change', ({ client }) =>
     unlessDenied(() => recordReview(client, hub, last)),
   )
   if (recorded === 'hidden')
-    warn(observer, 'this token may not record the review in Vault', "the operator's may", 'vault-denied')
+    warn(
+      observer,
+      'this token does not have permission to record the review in Vault',
+      'use a token with the `operator` role',
+      'vault-denied',
+    )
   return { ...review, folder }
 }
 
@@ -106,5 +112,5 @@ export async function requireRecentReview(open: OpenHub, options: EntryOptions):
 }
 
 function whyNeeded(hub: Hub, policy: string): string | undefined {
-  return policy.startsWith(personPolicyPrefix(hub)) ? 'it lets the person change their password' : undefined
+  return policy.startsWith(personPolicyPrefix(hub)) ? 'it allows the user to change their password' : undefined
 }

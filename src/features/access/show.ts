@@ -1,4 +1,4 @@
-/** Who can reach an entry, and what a role, person or group can reach, by the policies that Vault has now. */
+/** Shows who can access an entry, and what a role, person or group can access, based on Vault's current policies. */
 import { reach, widestAcl } from './model/holders.ts'
 import type { EntryRight } from '../../core/access/rights.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
@@ -19,11 +19,14 @@ export interface AccessShown {
     readonly policies: readonly string[]
     readonly entries: readonly { kind: string; id: string; right: EntryRight; policies: readonly string[] }[]
   }[]
-  /** Paths in Vault that could not be read or judged. */
+  /** Vault paths that could not be read or evaluated. */
   readonly unseen: readonly string[]
 }
 
-/** A name that both an entry and a holder have gives both answers. @throws {CommandError | VaultError} */
+/**
+ * Looks up access for an entry or a policy holder. If `name` matches both, the result covers both.
+ * @throws {CommandError | VaultError}
+ */
 export function showAccess(open: OpenHub, name: string | undefined, options: EntryOptions): Promise<AccessShown> {
   return inSession(open, options, 'look', async (session) => {
     const { hub, client, mount, observer } = session
@@ -59,9 +62,9 @@ export function showAccess(open: OpenHub, name: string | undefined, options: Ent
 function unknownName(unseen: readonly string[]): CommandError {
   const text =
     unseen.length === 0
-      ? 'the hub has no entry, role, person or group of this name'
-      : 'could not check this name: it is not among the entries, roles, people and groups that this token may see'
+      ? 'the hub has no entry, role, person or group with this name'
+      : 'no entry, role, person or group with this name is visible to this token'
   return new CommandError('access-name-unknown', text, {
-    hint: '`plenum access` lists who has access, and `plenum list` the entries',
+    hint: 'run `plenum access` to list who has access, or `plenum list` to list the entries',
   })
 }

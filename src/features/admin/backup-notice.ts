@@ -1,12 +1,12 @@
-/** What an administrator must know before granting the `backup` role, and how to issue its credentials. */
+/** The warning for an administrator who grants the `backup` role, with instructions for issuing its credentials. */
 import { backupRole } from '../../core/backups/policy.ts'
 import { AUTH_MOUNT, type Hub } from '../../hub/index.ts'
 
 export function backupReach({ vault }: Hub): string {
-  return `downloads a snapshot of the whole Vault, with every team's data (encrypted with Vault's keys), and reads every secret in the mount ${vault.mount} in plaintext, other teams' too`
+  return `can download a snapshot of the whole Vault, with every team's data (encrypted with Vault's keys), and can read every secret in the mount ${vault.mount} in plaintext, including other teams' secrets`
 }
 
-/** Comment lines, for the shell and for Terraform. */
+/** Returns the warning as comment lines that are valid in both shell and Terraform. */
 export function backupNotice(hub: Hub): string {
   const role = `auth/${AUTH_MOUNT}/role/${backupRole(hub)}`
   return [

@@ -1,4 +1,4 @@
-/** The changes of a setup as `vault` commands. Pure. */
+/** Renders the administrator's changes as a script of `vault` commands. Pure. */
 import { shellQuote } from '../../airflow/index.ts'
 import { command, requireUnchanged, rolePath, script, writeJson, writePolicy } from '../../core/admin/shell.ts'
 import { AUTH_DESCRIPTION, maxLeaseTtlOf, MOUNT_DESCRIPTION } from '../../core/apply/index.ts'
@@ -11,7 +11,10 @@ import { backupNotice } from './backup-notice.ts'
 import { type AdminSetup, rulesOf } from './setup.ts'
 import { requireUnusedFolders } from './shared-folders.ts'
 
-/** An interrupted script can be run again. The operator's policy comes last, because a plan finds the others through it. */
+/**
+ * Returns the setup script, which is safe to rerun if interrupted. The `operator` policy is written last, because plans
+ * use it to find the other policies.
+ */
 export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminSetup): string {
   const { hub } = open
   const actionOf = new Map(changes.map(({ address, action }) => [address, action]))
@@ -24,8 +27,9 @@ export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminS
   const policies = ofKind(written, 'policy').map((one) => [idOf(one.address), rulesOf(one)] as const)
   const seen = new Map(ofKind(stored, 'policy').map((one) => [idOf(one.address), rulesOf(one)]))
   const gone = ofKind(deleted, 'policy').map((one) => [idOf(one.address), rulesOf(one)] as const)
-  const again = "Nothing was changed: this hub is set up already. Have `plenum admin` run with the operator's token."
-  // The operator may issue credentials of these roles, so their names must not be another hub's.
+  const again =
+    'Nothing was changed: this hub is already set up. Ask its operator to run `plenum admin` with their token.'
+  // The hub's operator can issue credentials for these roles, so check that their names do not belong to another hub.
   const timers = timerRoles(open).flatMap(({ name, policy }) =>
     actionOf.has(`policy:${operator}`) && !actionOf.has(`policy:${name}`) ? [[name, policy] as const] : [],
   )
@@ -62,25 +66,28 @@ function unlessMounted(table: 'secrets' | 'auth', path: string, comment: string,
 }
 
 function enableMount(path: string): string {
-  return unlessMounted('secrets', path, 'The KV engine, version 2. An existing mount is left as it is.', [
+  return unlessMounted('secrets', path, 'Enable the KV version 2 secrets engine. An existing mount is not changed.', [
     command('secrets', 'enable', `-path=${path}`, '-version=2', `-description=${MOUNT_DESCRIPTION}`, 'kv'),
   ])
 }
 
 function enableAppRole({ hub, target }: OpenHub, path: string): string {
   const ttl = `-max-lease-ttl=${maxLeaseTtlOf(accessOf(hub, target))}s`
-  return unlessMounted('auth', path, 'AppRole. An existing mount is left as it is, with its tuning.', [
+  return unlessMounted('auth', path, 'Enable AppRole. An existing mount and its tuning are not changed.', [
     command('auth', 'enable', `-path=${path}`, ttl, `-description=${AUTH_DESCRIPTION}`, 'approle'),
-    '# Otherwise five logins with a retired secret ID lock the whole role.',
+    '# Disable lockout, or five logins with a revoked secret ID would lock the whole role.',
     command('auth', 'tune', '-user-lockout-disable=true', path),
   ])
 }
 
-/** Its configuration needs details of the platform, which Plenum does not have. */
+/**
+ * Stops the script if the auth method is not enabled. Plenum cannot set it up, because that needs platform details that
+ * Plenum does not have.
+ */
 function requireMethod({ address, settings: { type } }: DesiredSettings): string {
   const path = idOf(address)
   const enable = command('auth', 'enable', `-path=${path}`, typeof type === 'string' ? type : 'TYPE')
   return unlessMounted('auth', path, 'The hub has roles in this auth method.', [
-    `stop ${shellQuote(`Nothing was changed: first run \`${enable}\`, and write auth/${path}/config.`)}`,
+    `stop ${shellQuote(`Nothing was changed: first run \`${enable}\` and configure auth/${path}/config.`)}`,
   ])
 }

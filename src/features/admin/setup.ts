@@ -1,4 +1,4 @@
-/** `plenum admin`: works out what Vault's administrator has to set up for a confined hub. Changes nothing. */
+/** `plenum admin`: determines what Vault's administrator must set up for a confined hub. Changes nothing. */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { rolePath } from '../../core/admin/shell.ts'
@@ -18,18 +18,21 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { accessOf, hasDenial, isConfined, namePrefix, rolePlaceOf, withLeftovers } from '../../hub/index.ts'
 
 export interface AdminOptions extends Omit<PlanHubOptions, 'project'> {
-  /** Does not ask Vault, and takes it to have nothing of the hub. Default false. */
+  /** Skips contacting Vault, and assumes that nothing is set up for the hub yet. Default: false. */
   readonly offline?: boolean | undefined
 }
 
 export interface AdminSetup {
-  /** Everything that Vault is to have afterwards. */
+  /** The desired settings in Vault. */
   readonly wanted: readonly DesiredSettings[]
-  /** What Vault has now, as far as the token can see. */
+  /** The current settings in Vault, as far as the token can read them. */
   readonly stored: readonly ActualSettings[]
-  /** The way from `stored` to `wanted`. */
+  /** The changes that turn `stored` into `wanted`. */
   readonly changes: readonly Pick<Change, 'action' | 'kind' | 'address'>[]
-  /** No longer declared, and kept until an apply has moved or deleted their entries. */
+  /**
+   * Policies and roles that are no longer declared, but are kept until `plenum apply` has moved or deleted their
+   * entries.
+   */
   readonly postponed: readonly Address[]
 }
 
@@ -37,22 +40,26 @@ export interface AdminSetup {
 export async function planAdminSetup(open: OpenHub, options: AdminOptions): Promise<AdminSetup> {
   if (!isConfined(open.target))
     throw wrongCall(
-      `environment ${open.environment} is not confined: \`plenum apply\` writes its policies and roles`,
+      `environment ${open.environment} is not confined, so \`plenum apply\` writes its policies and roles itself`,
       open.target.kind === 'embedded'
-        ? 'choose an environment on your own Vault with -e'
+        ? 'use -e to select an environment that uses your own Vault'
         : `set environments.${open.environment}.vault.confined to true in plenum.yaml`,
     )
   if (options.offline === true) return firstSetup(open, options.adding ?? [])
   const plan = await planHub(open, options).catch((cause: unknown) => {
     if (!(cause instanceof CommandError) || cause.code !== 'token-missing') throw cause
-    const hint = "`plenum admin --offline` prints the first setup; later changes need the operator's token"
+    const hint = "run `plenum admin --offline` to print the initial setup; later changes require the operator's token"
     throw new CommandError('token-missing', cause.message, { hint, cause })
   })
   const drifted = plan.drifted.find(isOfAdministrator)
   if (drifted !== undefined)
-    throw new CommandError('plan-drifted', `${drifted.address} was not made by Plenum for this hub, and differs`, {
-      hint: 'have its owner rename it; or, if it does belong to this hub, add --overwrite',
-    })
+    throw new CommandError(
+      'plan-drifted',
+      `${drifted.address} already exists with different settings and was not created by Plenum for this hub`,
+      {
+        hint: 'ask its owner to rename it, or pass --overwrite if it belongs to this hub',
+      },
+    )
   const blocked = plan.blocked.find((one) => isOfAdministrator(one) && one.hint !== ASK_ADMINISTRATOR)
   if (blocked !== undefined) throw new CommandError('plan-blocked', blocked.text, { hint: blocked.hint })
   return setupOf(open, plan)
@@ -68,7 +75,10 @@ function firstSetup(open: OpenHub, parts: readonly OptionalPart[]): AdminSetup {
   return { wanted, stored: [], changes, postponed: [] }
 }
 
-/** A team's policy is how a plan finds the team's folders, and its role may still be reading entries that have to move. */
+/**
+ * Builds the setup from a plan. Deletions are postponed while entries are moving, because plans find a team's folders
+ * through its policy, and the team's role may still be reading those entries.
+ */
 function setupOf({ hub }: OpenHub, plan: Plan): AdminSetup {
   const { changes: all = [], desired = [], stored = [] } = plan.administrator ?? {}
   const isMoving = plan.changes.some(({ place }) => place !== undefined) || plan.drifted.some(({ path }) => path)
@@ -94,7 +104,7 @@ function setupOf({ hub }: OpenHub, plan: Plan): AdminSetup {
   return { wanted: [...wanted, ...kept], stored, changes, postponed }
 }
 
-/** Empty for anything but a policy. */
+/** Returns a policy's rules, or an empty string if the settings are not a policy. */
 export function rulesOf({ settings: { rules } }: Pick<DesiredSettings, 'settings'>): string {
   return typeof rules === 'string' ? rules : ''
 }

@@ -1,4 +1,4 @@
-/** Keeps the first setup from giving the hub folders that another team uses. Pure. */
+/** Prevents the initial setup from granting the hub access to folders that another team uses. Pure. */
 import { shellQuote } from '../../airflow/index.ts'
 import { foldersOf } from '../../hub/access-policies.ts'
 import { type Hub, ownFolder } from '../../hub/index.ts'
@@ -7,7 +7,7 @@ import { VAULT_DEFAULTS } from '../../hub/schema.ts'
 const OVERRIDE = 'PLENUM_USE_EXISTING_ENTRIES'
 
 export const OWN_FOLDERS =
-  'give the hub its own with vault.connections, vault.variables and vault.projects in plenum.yaml'
+  'set vault.connections, vault.variables and vault.projects in plenum.yaml to give the hub its own folders'
 
 export function hasDefaultFolder({ vault }: Hub): boolean {
   return (['connections', 'variables', 'projects'] as const).some((key) => vault[key] === VAULT_DEFAULTS[key])
@@ -15,16 +15,19 @@ export function hasDefaultFolder({ vault }: Hub): boolean {
 
 export function folderGrant(hub: Hub): string {
   const folders = foldersOf(hub).map((folder) => `${hub.vault.mount}/${folder}/`)
-  return `the hub may read, overwrite and destroy everything below ${folders.join(', ')}`
+  return `the hub can read, overwrite and destroy everything under ${folders.join(', ')}`
 }
 
-/** Stops the script if the hub's folders have entries, unless Plenum has a record of this hub there. */
+/**
+ * Returns shell code that stops the script if the hub's folders already contain entries, unless the mount has Plenum's
+ * records for this hub.
+ */
 export function requireUnusedFolders(hub: Hub): string {
   const { mount } = hub.vault
   const listed = (folder: string): string => shellQuote(`${mount}/metadata/${folder}`)
-  const goOn = `If the hub is meant to have them, run this script with ${OVERRIDE}=1.`
+  const overrideHint = `If the hub should have access to them, run this script with ${OVERRIDE}=1.`
   return [
-    `# Stop if somebody else uses the hub's folders. ${OVERRIDE}=1 skips this check.`,
+    `# Stop if another team uses the hub's folders. Set ${OVERRIDE}=1 to skip this check.`,
     'has_entries() {',
     '  found=$(vault list "$1" 2>&1) && return',
     `  case $found in 'No value found'*) return 1 ;; esac`,
@@ -34,7 +37,7 @@ export function requireUnusedFolders(hub: Hub): string {
     `if [ "\${${OVERRIDE}:-}" != 1 ] && printf '%s\\n' "$mounts" | cut -d' ' -f1 | grep -qxF ${shellQuote(`${mount}/`)} &&`,
     `  ! has_entries ${listed(ownFolder(hub))}; then`,
     ...foldersOf(hub).map((folder) => {
-      const text = `Nothing was changed: ${mount}/${folder}/ already has entries, which the hub could read, overwrite and destroy. If they are another team's, ${OWN_FOLDERS}. ${goOn}`
+      const text = `Nothing was changed: ${mount}/${folder}/ already contains entries, which the hub could read, overwrite and destroy. If they belong to another team, ${OWN_FOLDERS}. ${overrideHint}`
       return `  ! has_entries ${listed(folder)} ||\n    stop ${shellQuote(text)}`
     }),
     'fi',

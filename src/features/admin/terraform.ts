@@ -1,7 +1,7 @@
 /**
- * Everything that a setup wants, as a Terraform module for the provider hashicorp/vault. Pure.
+ * Renders the complete setup as a Terraform module for the hashicorp/vault provider. Pure.
  *
- * Invariant: no text from plenum.yaml or Vault is evaluated, and the output is what `terraform fmt` makes of it.
+ * Invariant: Terraform evaluates no text from plenum.yaml or Vault, and `terraform fmt` leaves the output unchanged.
  */
 import type { Json } from '../../base/sensitive/index.ts'
 import { heading, rolePath } from '../../core/admin/shell.ts'
@@ -20,10 +20,10 @@ export function terraformModule(open: OpenHub, { wanted }: AdminSetup): string {
   const policies = ofKind('policy')
   const notes = [
     heading(open),
-    '# Use it as a module of its own, and replace the whole file when the hub changes.',
+    '# Use this file as a separate module, and replace the whole file when the hub changes.',
     `# Before the first apply, check that no other team has entries in these folders: ${quoted(folderGrant(hub))}.`,
     ...(target.kind === 'remote' && target.namespace !== undefined
-      ? [`# Give the provider the namespace ${quoted(target.namespace)}.`]
+      ? [`# Set the provider's namespace to ${quoted(target.namespace)}.`]
       : []),
     ...ofKind('auth').flatMap(({ isForeign, address }) =>
       isForeign ? `# Enable and configure the auth method ${quoted(idOf(address))} first.` : [],
@@ -39,7 +39,10 @@ export function terraformModule(open: OpenHub, { wanted }: AdminSetup): string {
   ].join('\n\n')
 }
 
-/** Only the administrator knows whether the mounts exist, so the variables have no default. */
+/**
+ * Renders the mount resources. The `create_*` variables have no default, because only the administrator knows whether
+ * the mounts exist.
+ */
 function mounts(mount: string, maxLeaseTtl: number): string {
   return `terraform {
   required_providers {
@@ -82,7 +85,7 @@ resource "vault_auth_backend" "approle" {
   }
 }
 
-# With lockout on, five logins with a retired secret ID lock the whole role.
+# With lockout on, five logins with a revoked secret ID lock the whole role.
 resource "vault_generic_endpoint" "approle_tuning" {
   count          = var.create_approle ? 1 : 0
   path           = "sys/auth/\${vault_auth_backend.approle[0].path}/tune"
@@ -96,7 +99,9 @@ resource "vault_generic_endpoint" "approle_tuning" {
 }`
 }
 
-/** A revocation is stored in the policy and nowhere else, so every run looks for one. */
+/**
+ * The policy resources. A revocation is stored only in the policy itself, so every Terraform run checks for one first.
+ */
 const POLICIES = `data "vault_kv_secrets_list" "policies" {
   path = "sys/policies/acl"
 }
@@ -134,10 +139,13 @@ function policyEntry(policy: DesiredSettings): string {
   return [`    ${quoted(idOf(policy.address))} = <<-${end}`, ...lines, `    ${end}`].join('\n')
 }
 
-/** Other methods get a generic resource: `vault_jwt_auth_backend_role` splits a claim at its commas, and would admit each part. */
+/**
+ * Renders a role. Roles other than AppRoles use a generic resource, because `vault_jwt_auth_backend_role` splits a
+ * claim at commas and would accept each part.
+ */
 function role({ address, settings }: DesiredSettings): string {
   const place = rolePlaceOf(idOf(address))
-  // An underscore is doubled, so that `a.b` and `a_b` stay different.
+  // Underscores are doubled so that `a.b` and `a_b` get different labels.
   const label = idOf(address).replaceAll(/[^a-z0-9-]/gi, (one) => (one === '_' ? '__' : `_${one.charCodeAt(0)}_`))
   const isAppRole = place.mount === AUTH_MOUNT
   const own = Object.entries(settings).filter(([name, one]) =>
@@ -179,7 +187,10 @@ function expression(value: Json): string {
   return members.length === 0 ? '{}' : `{ ${members.join(', ')} }`
 }
 
-/** HCL has no `\\b` or `\\f`, so JSON's escapes will not do. `$` and `%` are escaped by number, as `$$${` is ambiguous. */
+/**
+ * Quotes a string for HCL, which lacks JSON's `\\b` and `\\f` escapes. `$` and `%` are written as Unicode escapes,
+ * because `$$${` is ambiguous.
+ */
 function quoted(text: string): string {
   const escaped = text.replaceAll(/["\\\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|[$%](?=[$%]*\{)|#(?=#(?:vso)?\[)/gu, (one) => {
     if (one === '"' || one === '\\') return `\\${one}`
@@ -189,7 +200,7 @@ function quoted(text: string): string {
   return `"${escaped}"`
 }
 
-/** For a here-document, which has no backslash escapes. */
+/** Escapes template sequences for a heredoc, which does not support backslash escapes. */
 function literal(text: string): string {
   return text.replaceAll(/[$%]+\{/g, (found) => `\${${quoted(found)}}`)
 }

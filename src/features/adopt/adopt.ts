@@ -1,8 +1,9 @@
 /**
- * `plenum adopt`: plans, asks once, brings the values into Vault, and then changes the files.
+ * `plenum adopt`: plans the changes, asks for confirmation once, imports the values into Vault, and then edits the
+ * files.
  *
- * Invariant: no file changes before every entry was read back as its reader reads it, and before Vault has the undo
- * record. Nothing of the project runs without a yes, and nothing in a dry run.
+ * Invariant: no file changes until every entry has been read back the way its client reads it, and the undo record is
+ * stored in Vault. Project code never runs without confirmation or in a dry run.
  */
 import { randomBytes } from 'node:crypto'
 import type { Remark } from './model/draft.ts'
@@ -27,13 +28,13 @@ import { surveyProject } from './survey.ts'
 import { recordLabel } from './undo.ts'
 import { type Verdict, verdictOf } from './verdict.ts'
 
-/** What people are shown before they are asked. It holds no value. */
+/** The changes shown to the user before the confirmation prompt. Contains no secret values. */
 export interface Proposal {
   readonly files: readonly { readonly path: string; readonly diff: string }[]
   readonly remarks: readonly Remark[]
-  /** What the sources hold, and Plenum could not read or decide. */
+  /** Items in the sources that Plenum could not read or resolve. */
   readonly findings: readonly Finding[]
-  /** The addresses of what changes in Vault. */
+  /** The addresses of the items that will change in Vault. */
   readonly vault: readonly string[]
 }
 
@@ -45,21 +46,25 @@ export interface Asking {
 }
 
 export interface AdoptOptions extends PlanOptions, Asking {
-  /** A Python that has Airflow, to load the DAGs with. */
+  /** The Python interpreter used to load the DAGs. Must have Airflow installed. */
   readonly airflow?: string | undefined
 }
 
-/** In a dry run, the verdict is the one that a real run would reach before its proof. */
+/**
+ * The result of `plenum adopt`. In a dry run, the verdict is what a real run would report before its verification step.
+ */
 export interface Adoption extends Proposal, Verdict {
   readonly status: 'unchanged' | 'planned' | 'declined' | 'done'
-  /** The number of connections and variables whose lookups were compared, and the Airflow services that make them. */
+  /**
+   * The number of connections and variables whose lookups were compared, and the Airflow services that look them up.
+   */
   readonly compared: { readonly lookups: number; readonly services: readonly string[] }
   readonly proof: AdoptionProof | undefined
   /** Commands to run in the project's folder. */
   readonly next: readonly string[]
-  /** The values are in an embedded store in `.plenum`, which `git clean` deletes. */
+  /** Whether the values are in an embedded store in `.plenum`, which `git clean` would delete. */
   readonly isStoreInWorkTree?: boolean
-  /** For Vault's administrator, if the auth method of the pods is not set up. */
+  /** A script for Vault's administrator. Present if the pods' auth method is not set up. */
   readonly setupScript?: string | undefined
 }
 
@@ -69,7 +74,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const deployments = locateAirflow(path, options)
   const elsewhere = whereToRun(path, deployments, options)
   if (elsewhere !== undefined) return { ...NOTHING, left: [elsewhere] }
-  // A dry run starts no command of the project.
+  // A dry run never executes the project's commands.
   const asking = options.dryRun === true ? { ...options, mayRun: no } : options
   const planned = await surveyProject(path, deployments[0], asking)
     .then((survey) => planAdoption(survey, options))
@@ -86,17 +91,19 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const changes = await planVaultChanges(planned, options)
   if (options.overwrite !== true) requireOwnRoles(planned.survey.early, planned.hub, changes)
   const vault = changes.map(({ address }) => address)
-  // Airflow's own settings are doctor's matter, and the wiring may be about to remove them.
+  // Skip findings about Airflow's own settings: `plenum doctor` reports them, and connecting Airflow to Vault may
+  // remove them.
   const findings = opened.selection.findings.filter(({ code }) => code !== 'import-setting-secret')
   const isIdle = edits.length + vault.length === 0
-  // A colleague's clone of a chart has no credentials, and needs none: `verify --kubectl` checks the release.
+  // Skip verification for a chart with nothing to change. A colleague's clone has no credentials and needs none,
+  // because `verify --kubectl` checks the release.
   const proves = options.skip?.includes('proof') !== true && !(isIdle && planned.survey.release !== undefined)
-  // Where nothing changes nobody is asked, so the DAGs are loaded only if the call says so.
+  // There is no confirmation prompt when nothing changes, so in that case load the DAGs only if --airflow was passed.
   const airflow = proves ? (options.airflow ?? (isIdle ? undefined : activeAirflow(project))) : undefined
   if (airflow !== undefined)
-    project.draft.remarks.unshift({ where: 'proof', text: `${airflow} will load the DAGs, which runs their files` })
+    project.draft.remarks.unshift({ where: 'proof', text: `${airflow} will load the DAGs, which executes their code` })
   for (const { file, why, call } of planned.survey.sources.passedOver)
-    project.draft.remarks.push({ where: project.pathOf(file), text: `not read: ${why}; \`${call}\` reads it` })
+    project.draft.remarks.push({ where: project.pathOf(file), text: `not read: ${why}; run \`${call}\` to read it` })
   const proposal = { files: diffsOf(edits), remarks: project.draft.remarks, findings, vault }
   options.show(proposal)
   const services = after.flatMap(({ name, readsHub }) => (readsHub ? name : []))
@@ -107,7 +114,8 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const before = isIdle ? undefined : await loadBefore(planned, { ...options, airflow })
   if (!isIdle) {
     const isNew = isUnannounced(planned.hub)
-    // Before .plenum exists, so that no failure leaves it unlisted. The undo record still gets these edits.
+    // Update .dockerignore before .plenum is created, so that a failure cannot leave that folder unignored. The undo
+    // record still includes these edits.
     writeFiles(edits.filter(isIgnoreFile))
     await importValues(planned, vault, options)
     recordHowItStarts(planned, isNew, options)
@@ -162,7 +170,7 @@ async function importValues(
 ): Promise<void> {
   const known = new Set(approved)
   const approve = async ({ changes }: Plan): Promise<boolean> => changes.every(({ address }) => known.has(address))
-  // Any free port, because the project's dev server may have the usual one.
+  // Use any free port, because the project's dev server may occupy the default one.
   const outcome = await importEntries(opened, { port: 0, overwrite, signal, approve, observer: silent })
   if (outcome !== undefined && isImported(outcome)) return
   const missing = [
@@ -171,12 +179,15 @@ async function importValues(
   ]
   const why =
     outcome === undefined
-      ? 'Vault has changed since the plan'
-      : `Vault does not have ${missing.join(', ')} as the project does`
-  throw new CommandError('adopt-not-in-vault', `no file was changed: ${why}`)
+      ? 'Vault changed after the plan was made'
+      : `Vault does not have the project's values for ${missing.join(', ')}`
+  throw new CommandError('adopt-not-in-vault', `no files were changed: ${why}`)
 }
 
-/** `isNew`: before this run, no Airflow was given the address of the embedded server. */
+/**
+ * Records which command starts the embedded server. `isNew` is true if no Airflow had been given the server's address
+ * before this run.
+ */
 function recordHowItStarts({ hub, project, connection }: Planned, isNew: boolean, { wired }: AdoptOptions): void {
   if (hub.target.kind !== 'embedded') return
   const isConnected = connection?.environment === hub.environment
@@ -197,7 +208,8 @@ async function changeFiles(
       await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), { endpoint, client, signal })
       prepareFiles(edits.filter((edit) => !isIgnoreFile(edit)))
       connection?.write()
-      // plenum.yaml has a record of its own, which is undone last: without that file nobody finds the other record.
+      // plenum.yaml gets a separate undo record, which is undone last, because the other record cannot be found without
+      // that file.
       const now = Date.now()
       for (const [index, isHub] of [true, false].entries()) {
         const { left } = await executeFinish(
@@ -208,7 +220,7 @@ async function changeFiles(
             source: recordLabel(project.folder),
             contextKey: randomBytes(32),
             ...portsOf(hub, client, undefined, signal),
-            // The files belong together, so Ctrl-C waits for the last one.
+            // The edits depend on each other, so Ctrl-C takes effect only after the last file is written.
             signal: undefined,
           },
         )

@@ -1,4 +1,6 @@
-/** Finds out about the Helm release of an adoption: its name, and whether Vault has the values of its own Secrets. */
+/**
+ * Inspects the Helm release being adopted: its name, and whether Vault has the same values as its Kubernetes Secrets.
+ */
 import { NotEditable, type VaultTarget } from '../../hub/index.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
 import { checkAuthMethods } from '../../core/kubernetes/auth-setup.ts'
@@ -16,9 +18,9 @@ import { someOf } from './model/step.ts'
 import type { Project } from './project.ts'
 
 export interface ChartOptions extends VaultOptions, ReleaseOptions {
-  /** How pods log in. Default: `kubernetes` with `vaultAddress`, else what plenum.yaml says. */
+  /** How pods log in. Default: `kubernetes` if `vaultAddress` is set, otherwise the method in plenum.yaml. */
   readonly login?: 'kubernetes' | 'approle' | undefined
-  /** Consent to read the release through the user's kubectl. Naming a context is consent too. */
+  /** Allows reading the release with the user's kubectl. Setting `kubeContext` also allows it. */
   readonly kubectl?: boolean | undefined
   readonly kubeContext?: string | undefined
   readonly airflowVersion?: string | undefined
@@ -28,13 +30,15 @@ export interface ChartOptions extends VaultOptions, ReleaseOptions {
 export interface ReleaseFacts {
   readonly name: string
   readonly namespace: string
-  /** Whether nothing names the release or its namespace. */
+  /** Whether the release name or namespace was guessed because nothing specifies it. */
   readonly isGuess: boolean
-  /** By option of Airflow: how the value in Vault compares with the release's. Empty without kubectl. */
+  /**
+   * For each Airflow option, how the value in Vault compares with the release's value. Empty if kubectl was not used.
+   */
   readonly options: ReadonlyMap<string, 'same' | 'different' | 'absent'>
 }
 
-/** The flags that only a chart takes, as they were given. */
+/** Returns the chart-only flags that the user passed, with their values. */
 export function chartFlags(options: Omit<ChartOptions, 'signal'>): [flag: string, value: string][] {
   const names = ['vaultAddress', 'airflowAddress', 'release', 'namespace', 'login', 'teams', 'kubeContext'] as const
   return names.flatMap((name) => {
@@ -43,22 +47,28 @@ export function chartFlags(options: Omit<ChartOptions, 'signal'>): [flag: string
   })
 }
 
-/** Changes the text of plenum.yaml as the flags say, before the hub is opened. */
+/** Returns a function that applies the chart flags to the text of plenum.yaml before the hub is opened. */
 export function amendHub(options: ChartOptions): (text: string, isNew: boolean) => string {
   for (const [flag, value] of chartFlags(options))
     if (flag.endsWith('-address') && !(/^https?:\/\/[^\s@]+$/.test(value) && URL.canParse(value)))
-      throw wrongCall(`${flag} takes a URL without a login, such as https://vault.example.com:8200`)
+      throw wrongCall(`${flag} must be a URL without credentials, such as https://vault.example.com:8200`)
   return (text, isNew) => {
     try {
       return withVaultOptions(text, options, isNew)
     } catch (error) {
       if (!(error instanceof NotEditable)) throw error
-      throw wrongCall(`${HUB_FILE} cannot take the environment: ${error.message}`, 'add it there by hand')
+      throw wrongCall(
+        `cannot add the environment to ${HUB_FILE}: ${error.message}`,
+        'add the environment to the file manually',
+      )
     }
   }
 }
 
-/** Refuses a call that would leave a plenum.yaml which does not fit the release, and values that cannot be read. @throws {CommandError | NotEditable} */
+/**
+ * Rejects unreadable chart values, and options that would produce a plenum.yaml that does not match the release.
+ * @throws {CommandError | NotEditable}
+ */
 export function requireFitting(
   { draft, deployment }: Project,
   { hub, target, environment }: OpenHub,
@@ -71,23 +81,29 @@ export function requireFitting(
     vaultAddress !== undefined &&
     (target.kind === 'embedded' || new URL(target.address).href !== new URL(vaultAddress).href)
   )
-    throw wrongCall(`the environment ${environment} has another Vault`, 'name a new environment with -e')
+    throw wrongCall(`environment ${environment} already uses a different Vault`, 'pass a new environment name with -e')
   const [twin] = [...hub.environments].find(([name, other]) => name !== environment && isSameVault(target, other)) ?? []
   if (twin !== undefined)
     throw wrongCall(
-      `the environment ${twin} has the same Vault, so both would have the same entries and roles`,
-      'give each environment a Vault or a Vault namespace of its own',
+      `environment ${twin} already uses this Vault, so the two environments would share entries and roles`,
+      'use a separate Vault or Vault namespace for each environment',
     )
   if (teams !== undefined && hub.teams === undefined)
-    throw wrongCall(`--teams is for a new ${HUB_FILE}`, 'docs/teams.md shows how to move an existing hub')
+    throw wrongCall(
+      `--teams can only be used when creating a new ${HUB_FILE}`,
+      'see docs/teams.md to migrate an existing hub',
+    )
   if (login === 'approle' && target.kind === 'remote' && target.airflowAuth !== undefined)
-    throw wrongCall(`${HUB_FILE} has airflow_auth for ${environment}`, 'remove that key, or leave out --login')
+    throw wrongCall(
+      `--login approle conflicts with airflow_auth for environment ${environment} in ${HUB_FILE}`,
+      'remove airflow_auth, or omit --login',
+    )
   if (target.kind === 'embedded' && (doubts.length > 0 || chartFlags(options).length > 0))
-    throw wrongCall(NO_EMBEDDED, `name your Vault: \`${WITH_VAULT}\``)
+    throw wrongCall(NO_EMBEDDED, `specify your Vault: \`${WITH_VAULT}\``)
   if (doubts.length > 0 && deployment.chart?.isOfficial === true && options.airflowVersion === undefined)
     throw wrongCall(
-      "the values do not show one version of Airflow, on which the chart's accounts depend",
-      'name it with --airflow-version',
+      "cannot determine the Airflow version from the chart values, and the chart's service accounts depend on it",
+      'pass --airflow-version',
     )
 }
 
@@ -97,23 +113,28 @@ function isSameVault(one: VaultTarget, other: VaultTarget): boolean {
 }
 
 /**
- * A role that exists before plenum.yaml has its login belongs to somebody else: this Vault under another address, or
- * another hub of this name. Rewriting it would lock their pods out. @throws {CommandError}
+ * Refuses to overwrite roles that existed before plenum.yaml defined the pods' login. Such roles belong to another hub
+ * with the same name, or to an environment that uses this Vault at another address. Overwriting them would lock those
+ * pods out.
+ * @throws {CommandError}
  */
 export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['changes']): void {
   const hasLogin = ({ target }: OpenHub): boolean => target.kind === 'remote' && target.airflowAuth !== undefined
   const taken = changes.filter(({ kind, action }) => kind === 'role' && action === 'update')
   if (hasLogin(before) || !hasLogin(after) || taken.length === 0) return
   throw wrongCall(
-    `Vault has ${someOf(taken.map(({ address }) => address))} already, for other service accounts, which would be locked out`,
-    'choose another Vault, or add --overwrite if no release uses these roles',
+    `Vault already has ${someOf(taken.map(({ address }) => address))} for other service accounts, which would be locked out`,
+    'use a different Vault, or pass --overwrite if no release uses these roles',
   )
 }
 
-export const NO_EMBEDDED = 'pods do not reach the embedded server'
+export const NO_EMBEDDED = 'pods cannot reach the embedded server'
 export const WITH_VAULT = 'plenum adopt -e prod --vault-address URL'
 
-/** `vault` has the hub's values. @throws {CommandError} */
+/**
+ * Identifies the release and, if kubectl is allowed, compares its options with the hub's values in `vault`.
+ * @throws {CommandError}
+ */
 export async function readRelease(
   project: Project,
   hub: OpenHub,
@@ -141,20 +162,23 @@ export async function readRelease(
   return { ...place, options: compared }
 }
 
-/** What the auth method of the pods lacks, and the script that sets it up. */
+/** Describes what is missing from the pods' auth method, with the script that sets it up. */
 export interface Unready {
   readonly text: string
   readonly script: string | undefined
 }
 
-/** No role can be written until the method is ready. If the token may not look, the plan decides. */
+/**
+ * Returns the first auth method that is not set up, since its roles cannot be written yet. Methods that the token
+ * cannot check are left to the plan.
+ */
 export async function unreadyMethod(hub: OpenHub, options: ChartOptions): Promise<Unready | undefined> {
   const { methods, script } = await checkAuthMethods(hub, options)
   const method = methods.find(({ state }) => state !== 'ready' && state !== 'unknown')
   return method && { text: method.text, script }
 }
 
-/** What the containers of the release get for a variable. */
+/** Returns the values that the release's containers receive for an environment variable. */
 async function valuesInCluster(
   kubectl: Kubectl,
   namespace: string,

@@ -1,4 +1,4 @@
-/** What a release needs before adopt may wire it. Each function throws {NotWirable} with the step that is missing. */
+/** Preconditions for connecting a Helm release to Vault. Each function throws {NotWirable} with the missing step. */
 import { existsSync } from 'node:fs'
 import { posix } from 'node:path'
 import { shellQuote } from '../../airflow/index.ts'
@@ -28,7 +28,10 @@ import { inScheduler } from './database.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
 
-/** Settings in an earlier file are overridden. Those in the last one would be taken from the environment that has them. */
+/**
+ * Requires that the last values file does not point to another environment's Vault, because editing it would
+ * reconfigure that environment. Settings in earlier files are simply overridden.
+ */
 export function requireOwnFile({ draft, deployment }: Project, { hub, environment }: OpenHub): void {
   const files = deployment.files.slice(-1)
   const settings = backendSettings(chartValues(draft, { ...deployment, files }))
@@ -37,9 +40,10 @@ export function requireOwnFile({ draft, deployment }: Project, { hub, environmen
     settings.some(({ value }) => value.includes(`"${target.airflowAddress ?? target.address}"`))
   const [other] = [...hub.environments].find(([, target]) => isNamed(target)) ?? []
   if (other !== undefined && !isNamed(hub.environments.get(environment)))
-    throw new NotWirable(`${someOf(files)} reads the Vault of ${other}. Give this release a values file of its own`, [
-      `${AGAIN} ${[...deployment.files.map(shellQuote), 'FILE'].map((file) => `--file ${file}`).join(' ')}`,
-    ])
+    throw new NotWirable(
+      `${someOf(files)} points to the Vault of environment ${other}. Create a separate values file for this release`,
+      [`${AGAIN} ${[...deployment.files.map(shellQuote), 'FILE'].map((file) => `--file ${file}`).join(' ')}`],
+    )
 }
 
 export function requireQueues({ teams }: HubPods, values: Json): void {
@@ -48,7 +52,7 @@ export function requireQueues({ teams }: HubPods, values: Json): void {
     const set = workerSets(values).find((one) => textAt(one, ['queue']) === queue)
     if (isMapping(set) && queueSettings(set, values, queue) === undefined)
       throw new NotWirable(
-        `the workers' command or args would not listen to the queue ${queue}. Let them run \`airflow celery worker -q {{ .Values.workers.queue }}\``,
+        `with their current command or args, the workers would not consume the queue ${queue}. Change the command to \`airflow celery worker -q {{ .Values.workers.queue }}\``,
         [AGAIN],
       )
   }
@@ -65,54 +69,57 @@ export function requireWirable(
   const { values } = release
   if (chart?.isOfficial !== true)
     throw new NotWirable(
-      "these are the values of another chart than Airflow's official one. Give its pods the variables and volumes of the patch",
+      "these values are not for the official Airflow chart. Add the environment variables and volumes from the generated patch to the chart's pods",
       ['plenum airflow config patch', `${AGAIN} --wired`],
     )
   const last = files.at(-1) ?? ''
-  // Once it is wired, those releases have to override its settings anyway.
+  // If the shared file already points to Vault, the other releases must override its settings anyway.
   if (chart.shared.includes(last) && !leadsToHub(project.draft.read(last), undefined))
     throw new NotWirable(
-      `other releases build on ${last}, and would read this Vault too. Name the files of this release`,
+      `other releases also use ${last} and would be connected to this Vault too. Specify the values files for this release`,
       [`${AGAIN} --file ${shellQuote(last)} --file FILE`],
     )
   const [deployed] = sources.versions.flatMap(({ of, versions }) => (of === 'airflow' ? versions : []))
   if (deployed !== undefined && Number.parseInt(deployed) !== Number.parseInt(release.airflowVersion))
     throw new NotWirable(
-      `the values have Airflow ${deployed}, and ${HUB_FILE} has ${release.airflowVersion}. Correct its version and provider: the accounts and settings depend on them`,
+      `the chart values specify Airflow ${deployed}, but ${HUB_FILE} specifies ${release.airflowVersion}. Correct the version and provider in that file, because the service accounts and settings depend on them`,
       [AGAIN],
     )
   const needed = pods.teams.length === 0 ? CHART_VERSIONS.volumes : CHART_VERSIONS.workerSets
   if (chart.version !== undefined && chart.version.localeCompare(needed, 'en', { numeric: true }) < 0)
     throw new NotWirable(
-      `the repository names version ${chart.version} of the chart, and these settings need ${needed}. Upgrade the chart first`,
+      `the repository uses chart version ${chart.version}, but these settings require ${needed}. Upgrade the chart first`,
       [AGAIN],
     )
   if (hasOwnPodTemplate(values))
     throw new NotWirable(
-      "the pods of tasks have a template of your own, which would not get Vault's token. Give the release these values, and the template their volume and settings",
+      'task pods use a custom pod template, so they would not get the token for logging in to Vault. Add the generated values to the release, and copy their volume and settings into the template',
       ['plenum airflow config helm', `${AGAIN} --wired`],
     )
   const [refused] = unadmittedAccounts(pods, release, facts.namespace)
   if (refused !== undefined)
     throw new NotWirable(
-      `${HUB_FILE} does not let ${someOf(refused.accounts)} of the namespace ${facts.namespace} log in as ${shortRoleName(refused.role)}. Correct its accounts and namespaces, or --release and --namespace`,
+      `${HUB_FILE} does not allow ${someOf(refused.accounts)} in namespace ${facts.namespace} to log in as ${shortRoleName(refused.role)}. Correct the service accounts and namespaces in that file, or correct --release and --namespace`,
       [AGAIN],
     )
   if (pods.teams.length === 0) return
   if (!/Celery|Kubernetes/.test(executorOf(values)))
     throw new NotWirable(
-      `with the ${executorOf(values)} all tasks run in one pod, so teams cannot be apart. Choose the CeleryExecutor or the KubernetesExecutor`,
+      `the ${executorOf(values)} runs all tasks in one pod, so teams cannot be isolated. Use the CeleryExecutor or the KubernetesExecutor`,
       [AGAIN],
     )
   const own = code.find(({ path }) => posix.basename(path) === 'airflow_local_settings.py')
   if (own !== undefined && textAt(values, [LOCAL_SETTINGS]) === undefined)
     throw new NotWirable(
-      `the policy that routes each team's tasks goes into ${LOCAL_SETTINGS}, and Airflow loads only one such file. Move the text of ${own.path} to that key`,
+      `Plenum puts the policy that routes each team's tasks in ${LOCAL_SETTINGS}, and Airflow loads only one local settings file. Move the contents of ${own.path} into that key`,
       [AGAIN],
     )
 }
 
-/** An image of another name is taken to be built from the repository's Dockerfile. */
+/**
+ * Ensures that the release's image has the HashiCorp provider. An image other than apache/airflow is assumed to be
+ * built from the repository's Dockerfile.
+ */
 export function requireProvider(project: Project, { code, early }: Survey, values: Json, facts: ReleaseFacts): void {
   const repository =
     textAt(values, ['images', 'airflow', 'repository']) ??

@@ -1,4 +1,4 @@
-/** What the user has to know or do after a chart's values were wired. Pure. */
+/** Notes and remaining steps for the user after a chart's values have been connected to Vault. Pure. */
 import { shellQuote } from '../../airflow/index.ts'
 import { isSameJson, type Json } from '../../base/sensitive/index.ts'
 import {
@@ -29,7 +29,7 @@ interface Wired {
   readonly facts: ReleaseFacts
   readonly code: Code
   readonly except: readonly string[]
-  /** The project for what belongs to no team. */
+  /** The project for entries that belong to no team. */
   readonly holding: string
 }
 
@@ -42,7 +42,7 @@ function* address({ hub: { target } }: Wired): Generator<Item> {
     yield [
       'left',
       'wiring',
-      `Pods do not reach ${target.address}, so do not upgrade yet. Name the address that Vault has for them`,
+      `Pods cannot reach ${target.address}, so do not upgrade the release yet. Specify a Vault address that they can reach`,
       `${AGAIN} --airflow-address URL`,
     ]
 }
@@ -56,26 +56,29 @@ function* options({ hub: { hub }, release, facts }: Wired): Generator<Item> {
       yield [
         'notes',
         'wiring',
-        `${hidden}. Adopt sets ${off} once it has seen that the cluster has the same value`,
+        `${hidden}. Adopt will set ${off} after confirming that the cluster has the same value`,
         `${AGAIN} --kubectl`,
       ]
     else if (state === 'absent')
       yield [
         'notes',
         'wiring',
-        `${hidden}. The cluster has no such release to compare with. If its database is new, set ${off}`,
+        `${hidden}. The release was not found in the cluster, so the values were not compared. If its database is new, set ${off}`,
       ]
     else
       yield [
         'left',
         'wiring',
-        `${hidden}, and the two values differ. Give ${hub.airflow.options.get(option)} the cluster's value, so that adopt can set ${off}`,
+        `${hidden}, and the two values differ. Store the cluster's value in ${hub.airflow.options.get(option)} so that adopt can set ${off}`,
         `${AGAIN} --kubectl`,
       ]
   }
 }
 
-/** Connections and variables that pods still get as environment variables, also from Secrets that only the cluster has. */
+/**
+ * Reports connections and variables that pods still receive as environment variables, including from Secrets that exist
+ * only in the cluster.
+ */
 function* variables({ hub: open, release: { values }, facts, except, holding }: Wired): Generator<Item> {
   const { hub } = open
   const places = [['env'], ['secret'], ['extraEnv'], ['extraSecrets'], ['workers', 'env'], ['workers', 'celery', 'env']]
@@ -84,15 +87,18 @@ function* variables({ hub: open, release: { values }, facts, except, holding }: 
     .flatMap((name) => objectOfName(name) ?? [])
     .filter(({ kind, id }) => isAsked([id, id.toUpperCase()], kind, { only: [], except }))
   const entries = new Map(hub.entries.map((entry) => [caselessKey(entry), entry]))
-  const idsOf = (isMeant: (entry: DeclaredEntry | undefined) => boolean): string[] =>
-    objects.flatMap((one) => (isMeant(entries.get(caselessKey(one))) ? one.id : []))
+  const idsOf = (matches: (entry: DeclaredEntry | undefined) => boolean): string[] =>
+    objects.flatMap((one) => (matches(entries.get(caselessKey(one))) ? one.id : []))
   const hasOthers = /^[^#]*secretRef/m.test(textAt(values, ['extraEnvFrom']) ?? '')
-  const unknown = [...idsOf((entry) => entry === undefined), ...(hasOthers ? ['what extraEnvFrom may have'] : [])]
+  const unknown = [
+    ...idsOf((entry) => entry === undefined),
+    ...(hasOthers ? ['anything set through extraEnvFrom'] : []),
+  ]
   if (unknown.length > 0)
     yield [
       'notes',
       'value',
-      `Not in Vault: ${someOf(unknown)}. If a Secret of the cluster has the value, import it`,
+      `Not in Vault: ${someOf(unknown)}. If the values are in Kubernetes Secrets, import them`,
       `kubectl -n ${facts.namespace} get deployment,statefulset,secret -o yaml | ${inEnvironment(`plenum import helm - --holding ${holding} --yes`, open)}`,
       AGAIN,
     ]
@@ -101,12 +107,15 @@ function* variables({ hub: open, release: { values }, facts, except, holding }: 
     yield [
       'left',
       'value',
-      `Every team's workers get ${someOf(exposed)} as environment variables. Remove them from the values once every release has them in Vault, or accept that`,
+      `Every team's workers receive ${someOf(exposed)} as environment variables. Remove them from the chart values once every release has them in Vault, or exclude them from the adoption`,
       [AGAIN, ...exposed.map((id) => `--except ${shellQuote(id)}`)].join(' '),
     ]
 }
 
-/** The `env` of a worker set replaces that of the workers, so a team's set has a copy, which later edits do not reach. */
+/**
+ * Reports worker variables that a team's worker set lacks. A set's `env` replaces the workers' `env`, so each team has
+ * a copy that later edits do not update.
+ */
 function* workerVariables({ pods, release: { values } }: Wired): Generator<Item> {
   const listOf = (layer: Json | undefined): readonly Json[] => [valueAt(layer, ['env']) ?? []].flat()
   const [celery, common] = [listOf(valueAt(values, ['workers', 'celery'])), listOf(valueAt(values, ['workers']))]
@@ -118,7 +127,7 @@ function* workerVariables({ pods, release: { values } }: Wired): Generator<Item>
     yield [
       'notes',
       'deployment',
-      `The teams' workers do not get ${someOf(names)} as the other workers do, because the env of a worker set replaces theirs. Copy it to each set, or move it to the top-level env`,
+      `The teams' workers do not get the same ${someOf(names)} as the other workers, because a worker set's env replaces the shared worker env. Copy each variable to every worker set, or move it to the top-level env`,
     ]
 }
 
@@ -126,33 +135,37 @@ function* teams({ hub: { hub }, pods, release, code }: Wired): Generator<Item> {
   if (hub.teams === undefined) return
   const refused = hub.entries.flatMap((entry) => {
     const reader = refusedReader(entry, code)
-    return reader === undefined ? [] : `${entry.id}, for ${reader.why}`
+    return reader === undefined ? [] : `${entry.id} (needed by ${reader.why})`
   })
   if (refused.length > 0)
     yield [
       'left',
       'value',
-      `Lookups would fail after the upgrade. Add shared: true or share_with in ${HUB_FILE} to ${someOf(refused)}`,
+      `Lookups would fail after the upgrade. In ${HUB_FILE}, add shared: true or share_with to ${someOf(refused)}`,
       AGAIN,
     ]
   const shared = hub.entries.flatMap(({ id, sharedWith }) => (sharedWith === 'all' ? id : []))
-  yield ['notes', 'deployment', `Teams are apart, but ${SHARED_ONLY}. Shared now: ${someOf(shared) || 'nothing'}`]
+  yield [
+    'notes',
+    'deployment',
+    `Teams are isolated, but ${SHARED_ONLY}. Currently shared: ${someOf(shared) || 'nothing'}`,
+  ]
   if (pods.teams.length === 0) return
   yield [
     'notes',
     'deployment',
-    `${someOf(pods.teams.map(({ project }) => project))} get their own workers, which needs version 1.19 of the chart. A DAG runs there if its folder or file has the team's name`,
+    `These teams get their own workers, which requires chart version 1.19: ${someOf(pods.teams.map(({ project }) => project))}. A DAG runs on a team's workers if its folder or file is named after the team`,
   ]
   if (Object.keys(valueAt(release.values, ['workers', 'serviceAccount', 'annotations']) ?? {}).length > 0)
     yield [
       'notes',
       'deployment',
-      "The teams' workers have new service accounts. A cloud role that trusts the workers' account by name has to trust them too",
+      "The teams' workers use new service accounts. If a cloud role trusts the current worker account by name, make it trust the new accounts too",
     ]
   if (valueAt(release.values, ['allowPodLaunching']) !== false)
     yield [
       'notes',
       'deployment',
-      "The default workers and the triggerer may create pods, also with a team's account. If no task starts pods, set allowPodLaunching: false",
+      "The default workers and the triggerer can create pods, including pods that use a team's service account. If no task launches pods, set allowPodLaunching: false",
     ]
 }

@@ -1,4 +1,6 @@
-/** Chooses the Vault that an adopted Airflow reads: the hub's own, the embedded server, or a new compose service. */
+/**
+ * Chooses the Vault for an adopted Airflow: the hub's existing Vault, the embedded server, or a new compose service.
+ */
 import { createHash } from 'node:crypto'
 import { chmodSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -20,32 +22,32 @@ import { WHEN_UNSET } from './safe-edits.ts'
 import { isInside } from '../../base/system/programs.ts'
 
 export interface WayOptions {
-  /** Default: `service` where the compose file has a dev server. */
+  /** Default: `service` if the compose file has a Vault dev server. */
   readonly vault?: 'service' | 'embedded' | undefined
-  /** `HOST:PORT` of that Vault on this machine. */
+  /** The `HOST:PORT` on which the chosen Vault listens on this machine. */
   readonly listen?: string | undefined
 }
 
 export interface Way {
-  /** The hub in the environment that Airflow reads. */
+  /** The hub, opened in the environment that Airflow uses. */
   readonly hub: OpenHub
   readonly endpoint: AirflowEndpoint
-  /** `path` is the folder of its keys. */
+  /** The Vault compose service, if one is used. `path` is the folder that contains its keys. */
   readonly service?: { readonly path: string; readonly services: Record<string, Json>; readonly volumes: string[] }
-  /** Adds what plenum.yaml needs to its text. */
+  /** Adds the required settings to the text of plenum.yaml. */
   declare(text: string): string
-  /** Writes what is not in the draft: the keys of the service. */
+  /** Writes the service's key files, which are not part of the draft. */
   write(): void
-  /** The commands that start and fill the Vault. */
+  /** The commands that start and populate the Vault. */
   readonly next: readonly string[]
 }
 
-/** The environment of plenum.yaml that the service is. */
+/** The name of the plenum.yaml environment for the compose service. */
 const SERVICE = 'compose'
 const AUTHORITY = '.plenum/compose-ca.pem'
 export const KEYS = 'PLENUM_VAULT_FOLDER'
 
-/** `compose` is the start of a `docker compose` command. */
+/** Chooses the Vault for Airflow. `compose` is the `docker compose` prefix for the suggested commands. */
 export async function chooseWay(
   project: Project,
   hub: OpenHub,
@@ -56,7 +58,10 @@ export async function chooseWay(
   const up = inEnvironment('plenum up', hub)
   const canBeService = deployment.kind === 'compose' || vault !== 'service'
   if ((vault ?? listen) !== undefined && (target.kind === 'remote' || !hasContainers || !canBeService))
-    throw wrongCall('--vault and --listen are for a compose project without a Vault of its own', 'leave them out')
+    throw wrongCall(
+      '--vault and --listen apply only to a compose project that does not use your own Vault',
+      'omit these options',
+    )
   const declare = (old: string): string => {
     const text =
       hasContainers && target.containers !== true ? withEnvironment(old, [environment, 'containers'], true) : old
@@ -78,7 +83,10 @@ export async function chooseWay(
   }
 }
 
-/** The keys are stored in the user's configuration folder, because a project's folder gets mounted, and copied into images. */
+/**
+ * Plans the Vault compose service. Its keys are stored in the user's configuration folder, because project folders get
+ * mounted into containers and copied into images.
+ */
 async function serviceWay(project: Project, hub: OpenHub, listen: string | undefined, compose: string): Promise<Way> {
   const known = project.draft.variable(KEYS)
   const name = `${hub.hub.name}-${createHash('sha256').update(project.folder).digest('hex').slice(0, 8)}`
@@ -109,7 +117,7 @@ async function serviceWay(project: Project, hub: OpenHub, listen: string | undef
       return declared?.containers === true ? text : withEnvironment(text, [SERVICE, 'containers'], true)
     },
     write() {
-      // The folder of a service that is in use may hold edits of its owner.
+      // Do not overwrite the files of a service that is already in use, because its owner may have edited them.
       if (!existsSync(join(dir, 'cluster.json')) || declared === undefined) writeClusterFiles(planned)
       writePrivateFile(project.at(AUTHORITY), readText(join(dir, planned.cluster.caFile)))
       chmodSync(project.at(AUTHORITY), 0o644)
@@ -123,7 +131,10 @@ async function serviceWay(project: Project, hub: OpenHub, listen: string | undef
   }
 }
 
-/** A plenum.yaml without environments has the embedded `dev`, which has to be written out then. */
+/**
+ * Sets a value under `environments`. A plenum.yaml without that key has an implicit embedded `dev` environment, which
+ * is made explicit first.
+ */
 function withEnvironment(text: string, keys: readonly string[], value: Json | undefined): string {
   const hasSome = writtenAt(text, ['environments']) !== undefined
   return setValue(

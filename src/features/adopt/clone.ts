@@ -1,8 +1,10 @@
 /**
- * Fills the embedded Vault of a clone. Its plenum.yaml declares entries, but the files that had their values were edited
- * when the project was adopted. So the sources are read as git has them from before that commit, with this clone's `.env`.
+ * Populates the embedded Vault in a clone of an adopted project. Its plenum.yaml declares entries, but their values
+ * were removed from the files during adoption. The sources are therefore read from the git commit before the adoption,
+ * together with this clone's `.env`.
  *
- * Invariant: only an entry that has never had a value in this Vault, and a key that `.env` lacks, gets an old value.
+ * Invariant: old values are restored only for entries that have never had a value in this Vault, and for keys that are
+ * missing from `.env`.
  */
 import { existsSync } from 'node:fs'
 import { formatOf, settingsInText } from './model/settings.ts'
@@ -19,7 +21,7 @@ import { git, type GitCommand } from '../../base/system/git.ts'
 
 export interface Recovered {
   readonly entries: readonly ImportedEntry[]
-  /** The variables of `.env` that they were made of, and that nothing else reads. */
+  /** The `.env` variables that the recovered entries were built from, and that nothing else reads. */
   readonly moved: readonly string[]
 }
 
@@ -60,7 +62,7 @@ export async function recoverInClone(
   if (ids.length > 0)
     project.draft.remarks.push({
       where: someOf(ids),
-      text: 'taken from the commit before the adoption. If a colleague has replaced a value since, ask for the new one',
+      text: 'recovered from the commit before the adoption. If a colleague has changed a value since then, ask them for the new one',
     })
   const entries = wanted.map((entry) => ({ ...entry, origins: entry.origins.filter((origin) => !isOld(origin)) }))
   const used = entries.flatMap(({ origins }) =>
@@ -69,11 +71,17 @@ export async function recoverInClone(
   return { entries, moved: moved.filter((name) => used.includes(name)) }
 }
 
-/** Earlier versions wrote no message. */
+/**
+ * Matches a required compose variable. The error message is optional, because earlier Plenum releases did not write
+ * one.
+ */
 const REQUIRED = new RegExp(String.raw`^\$\{(\w+):\?(?:${WHEN_UNSET})?\}$`)
 const KEY = /^AIRFLOW__\w+_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
 
-/** A key that the adoption moved to `.env` is the one that this clone's database was encrypted with. Else it gets a new one. */
+/**
+ * Restores the keys that the adoption moved to `.env`, because this clone's database was encrypted with them. Generates
+ * a new key if git has none.
+ */
 function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFresh: boolean): void {
   const { draft, settings } = project
   if (mayBeTracked(project.at(draft.dotenv), project.env.all())) return
@@ -87,20 +95,20 @@ function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFre
         const key = (before.get(name) ?? '').replace(/^\$\{\w+:?-(.*)\}$/, '$1')
         const variable = required ?? (isFresh && key !== '' && !now.has(name) ? name : undefined)
         if (variable === undefined || draft.variable(variable) !== '' || project.env.get(variable)) continue
-        // The project has always required it.
+        // Skip variables that the project already required before the adoption.
         if (key.includes('$') || (old.size > 0 && file === undefined)) continue
         draft.setVariable(variable, key === '' ? newKey() : key)
         const text =
           key === ''
-            ? 'is a new key, which decrypts no earlier rows'
-            : 'is the key that git has from before the adoption'
+            ? 'was newly generated and cannot decrypt existing database rows'
+            : 'was restored from the commit before the adoption'
         draft.remarks.push({ where: draft.dotenv, text: `${variable} ${text}` })
       }
     })
   }
 }
 
-/** By absolute path, the earlier form of the files that changed in the commit that added plenum.yaml. */
+/** Returns the previous contents of the files modified by the commit that added plenum.yaml, keyed by absolute path. */
 function filesBeforeAdoption({ folder, env }: Project): Map<string, TextFile> {
   const read = (command: GitCommand, ...args: string[]) => git(command, args, { cwd: folder, env: env.all() }).stdout
   const commit = read('log', '-1', '--diff-filter=A', '--format=%H', '--', HUB_FILE)?.toString().trim() ?? ''

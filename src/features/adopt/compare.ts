@@ -20,7 +20,9 @@ interface Change {
   readonly after: readonly AirflowProcess[]
 }
 
-/** `compared` is the number of connections and variables. */
+/**
+ * Returns the lookups whose results would change, and in `compared` the number of connections and variables checked.
+ */
 export function compareLookups(
   { readings, asked, facts, early, code, stores }: Survey,
   { entries, edits, before, after }: Change,
@@ -30,7 +32,7 @@ export function compareLookups(
     ...facts.dags.uses.filter(
       ({ kind, file, line, id }) => kind !== 'environment' || !edited.has(`${file}:${line}:${id}`),
     ),
-    // Code may compute any id that has a value today, or will have one.
+    // Code can build IDs dynamically, so also check every ID that has a value now or will have one.
     ...lookupsOf(
       readings.flatMap(({ found }) => found.flatMap(lookupOf)),
       asked,
@@ -41,7 +43,7 @@ export function compareLookups(
     ),
     ...computedNames({ code: readingCode(code), uses: facts.dags.uses, processes: before }),
   ].filter(({ id }) => !id.includes('*'))
-  // An entry that plenum.yaml had before, or that the edited code asks for, is meant to be found from now on.
+  // It is expected that entries already in plenum.yaml, or needed by the edited code, start to resolve.
   const meant = new Set([...edits.needs, ...early.hub.entries].map(caselessKey))
   return {
     compared: new Set(lookups.flatMap(lookupOf).map(({ kind, id }) => `${kind}:${id}`)).size,

@@ -1,6 +1,6 @@
 /**
- * Drafts what a release of Airflow's official chart needs to read Vault. This comes after the entries are declared,
- * because they decide which teams get workers.
+ * Drafts the changes that connect a release of the official Airflow chart to Vault. This runs after the entries are
+ * declared, because the entries determine which teams get workers.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -36,7 +36,9 @@ import type { Project } from './project.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
 import { requireOwnFile, requireProvider, requireQueues, requireWirable } from './chart-requirements.ts'
 
-/** The entries with the sharing that their readers need. Declared ones keep theirs. */
+/**
+ * Returns the entries, each shared with the teams that need it. Entries that are already declared keep their sharing.
+ */
 export function withSharing(project: Project, survey: Survey, entries: readonly ImportedEntry[]): ImportedEntry[] {
   if (survey.early.hub.teams === undefined) return [...entries]
   const { projects, holding } = survey.teams.rules
@@ -52,9 +54,10 @@ export function withSharing(project: Project, survey: Survey, entries: readonly 
     const sharedWith = sharingFor(entry, code)
     if (sharedWith !== undefined && !declared.has(`${entry.kind}:${entry.id}`)) {
       const reader = refusedReader({ ...entry, sharedWith: sharedWith === 'all' ? code.teams : [] }, code)
-      const why = reader === undefined ? 'because it belongs to no single team' : `for ${reader.why}`
+      const why =
+        reader === undefined ? 'because it does not belong to a single team' : `because it is needed by ${reader.why}`
       const whom = sharedWith === 'all' ? 'all teams' : someOf(sharedWith)
-      project.draft.remarks.push({ where: entry.id, text: `shared with ${whom}, ${why}` })
+      project.draft.remarks.push({ where: entry.id, text: `shared with ${whom} ${why}` })
     }
     return { ...entry, sharedWith }
   })
@@ -70,7 +73,10 @@ function codeOf({ facts, code }: Survey, values: Json, teams: readonly string[])
   }
 }
 
-/** The text of plenum.yaml with the release's service accounts. `hub` is what that text says. @throws {NotEditable} */
+/**
+ * Adds the release's service accounts to `text`, the contents of plenum.yaml. `hub` is the parsed form of that text.
+ * @throws {NotEditable}
+ */
 export function withAccounts(
   project: Project,
   facts: ReleaseFacts,
@@ -98,7 +104,10 @@ function releaseOf({ draft, deployment }: Project, { name }: ReleaseFacts, { hub
   return { name, values: chartValues(draft, deployment), airflowVersion: hub.airflow.version }
 }
 
-/** The error says why the release cannot be connected. The draft is unchanged then. */
+/**
+ * Drafts the chart changes. If the release cannot be connected, returns an error with the reason and leaves the draft
+ * unchanged.
+ */
 export async function connectChart(
   project: Project,
   survey: Survey,
@@ -106,7 +115,7 @@ export async function connectChart(
   hub: OpenHub,
   options: SurveyOptions,
 ): Promise<Connection | NotEditable> {
-  if (hub.target.kind === 'embedded') return new NotWirable(`${NO_EMBEDDED}. Name your Vault`, [WITH_VAULT])
+  if (hub.target.kind === 'embedded') return new NotWirable(`${NO_EMBEDDED}. Specify your Vault`, [WITH_VAULT])
   const { draft, deployment } = project
   const endpoint = await locateVault(hub)
   const pods = podsOf(hub, endpoint)
@@ -120,7 +129,7 @@ export async function connectChart(
     const foreign = settings.find(({ value }) => !leadsToHub(value, place))
     if (foreign !== undefined)
       throw new NotWirable(
-        `${foreign.where} sets another secrets backend. Import its secrets, and remove that setting`,
+        `${foreign.where} configures another secrets backend. Import its secrets, then remove that setting`,
         [importVaultCommand(survey.facts.backends[0]?.kwargs), AGAIN],
       )
     if (settings.length === 0 && options.provider === undefined) requireProvider(project, survey, release.values, facts)
@@ -128,7 +137,7 @@ export async function connectChart(
       facts.options.get(option) === 'same' ? [{ keys: [SWITCHES, variableOfOption(option)], value: false }] : [],
     )
     changeValues(draft, deployment, switches)
-    // What an earlier version of Plenum wrote keeps working, with the Secret that the cluster has.
+    // Leave settings from an earlier Plenum release unchanged, because they still work with the Secret in the cluster.
     const isOld = settings.some(({ value }) => value.includes(OLD_SECRET))
     if (isOld && pods.teams.length === 0 && pods.roles[0]?.login === undefined) return
     changeValues(draft, deployment, withoutBackendVariables(release.values))
@@ -140,10 +149,10 @@ export async function connectChart(
   const isNamed = (options.release ?? options.namespace ?? options.file) !== undefined
   const reminder = isNamed ? remindOfRelease(project, facts) : ''
   project.ownText = reminder + renderChartValues(pods, { ...release, values: { executor: executorOf(release.values) } })
-  const guess = facts.isGuess ? ' (a guess: --release and --namespace name others)' : ''
+  const guess = facts.isGuess ? ' (guessed; override with --release and --namespace)' : ''
   draft.remarks.push({
     where: someOf(deployment.files),
-    text: `the release ${facts.name} in the namespace ${facts.namespace}${guess}`,
+    text: `release ${facts.name} in namespace ${facts.namespace}${guess}`,
   })
   const rebuilt = draft.changed().filter((path) => !others.has(path) && !deployment.files.includes(path))
   const usual = placeOfRelease(hub, {})
@@ -155,7 +164,7 @@ export async function connectChart(
   const isChanged = (): boolean => draft.changed().length > 0
   const check: Item[] = isChanged()
     ? []
-    : [['notes', 'proof', 'Adopt does not look at the release. This checks it', verify]]
+    : [['notes', 'proof', 'Adopt does not check the deployed release. To check it, run', verify]]
   return {
     environment: hub.environment,
     isInUse: false,
@@ -178,7 +187,7 @@ export async function connectChart(
         ? [
             ...(rebuilt.length === 0
               ? []
-              : [`# build and push Airflow's image, which needs the new ${someOf(rebuilt)}`]),
+              : [`# rebuild and push the Airflow image to include the changes to ${someOf(rebuilt)}`]),
             ...secretCommands(hub, pods, facts.namespace),
             upgradeCommand(project, facts),
             verify,
@@ -193,7 +202,10 @@ function teamsOf({ teams }: HubPods): string[] {
 
 const REMINDER = '# Plenum takes the release from this line: '
 
-/** Later runs find a `helm` command in any file, so the flags are needed only once. Returns the new line, if any. */
+/**
+ * Records the `helm` command as a comment in the values file, where later runs find it, so the flags are needed only
+ * once. Returns the added line, if any.
+ */
 function remindOfRelease(project: Project, facts: ReleaseFacts): string {
   const {
     draft,

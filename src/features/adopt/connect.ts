@@ -40,16 +40,22 @@ import { isInside } from '../../base/system/programs.ts'
 export type ConnectOptions = WayOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion'>
 
 export interface Connection extends Pick<Way, 'declare' | 'write'> {
-  /** The commands that start it all. `changed` are the ids that this run writes to the embedded store. */
+  /**
+   * Returns the commands that start Vault and Airflow. `changed` lists the IDs that this run writes to the embedded
+   * store.
+   */
   next(changed: readonly string[]): string[]
-  /** The environment of plenum.yaml that Airflow reads. */
+  /** The plenum.yaml environment that Airflow uses. */
   readonly environment: string
-  /** Whether that is a compose service which this machine has set up before. */
+  /** Whether the Vault is a compose service that was already set up on this machine. */
   readonly isInUse: boolean
   readonly steps?: readonly Item[]
 }
 
-/** The error says why Airflow cannot be connected. The draft is unchanged then. */
+/**
+ * Drafts the changes that connect Airflow to Vault. If that is not possible, returns an error with the reason and
+ * leaves the draft unchanged.
+ */
 export async function connect(
   project: Project,
   survey: Survey,
@@ -88,7 +94,11 @@ export async function connect(
       if (base !== undefined) hideFromCompose(draft, deployment.files[0] ?? '', base, wiring.airflow)
     }
     if (!isRun) wire(draft, wiring)
-    else draft.remarks.push({ where: 'Airflow', text: 'it gets the values that move only if `plenum run` starts it' })
+    else
+      draft.remarks.push({
+        where: 'Airflow',
+        text: 'must be started with `plenum run` to get the values that move to Vault',
+      })
     if (service !== undefined) draft.setVariable(KEYS, service.path)
     if (
       service !== undefined &&
@@ -97,28 +107,30 @@ export async function connect(
     )
       draft.remarks.push({
         where: draft.dotenv,
-        text: `git tracks it: do not commit ${KEYS}, which is a path of this machine`,
+        text: `this file is tracked by git; do not commit ${KEYS}, because that path is specific to this machine`,
       })
     if (options.provider === undefined && !wasWired) provide(project, survey, compose)
     checkMounts(project, hub.run.path, service?.path ?? hub.config.path)
     const unwired = processesOf(project, survey.stores).find(({ readsHub }) => !readsHub)
     if (project.hasContainers && role.login === undefined && unwired !== undefined)
-      throw new NotEditable(`${unwired.name} gets ${KWARGS} from a file that Plenum does not edit: remove it there`)
+      throw new NotEditable(
+        `${unwired.name} gets ${KWARGS} from a file that Plenum does not edit; remove the setting from that file`,
+      )
   })
   if (refusal !== undefined) return refusal
   const { kwargs } = airflowCredentialFiles(hub, role)
-  // A function, because the env files are not final yet.
+  // Evaluated lazily, because the env files are not final yet.
   const start = (): string[] => {
     if (isRun) return startOnHost(project, survey, inEnvironment('plenum run', hub))
     if (deployment.kind === 'compose') return [`${compose} up -d --build`]
-    if (deployment.kind === 'astro') return ['astro dev start  # or restart, if it runs']
+    if (deployment.kind === 'astro') return ['astro dev start  # or restart, if it is already running']
     return [...installProvider(survey, knownProvider(survey)), ...startOnHost(project, survey)]
   }
   const cd = deployment.home === '.' || deployment.kind === 'cfg' ? [] : [`cd ${shellQuote(deployment.home)}`]
   // `plenum run` starts the embedded server itself.
   const vault = isRun && hub.target.kind === 'embedded' ? [] : way.next
   const isInUse = service !== undefined && existsSync(kwargs)
-  // A service that is in use has newer values than the embedded store, so it only gets what has changed.
+  // A service that is already in use has newer values than the embedded store, so promote only the changed entries.
   const fill = (line: string, changed: readonly string[]): string[] => {
     if (!isInUse || !line.startsWith('plenum promote')) return [line]
     return changed.length === 0 ? [] : [[line, ...changed.map(shellQuote)].join(' ')]
@@ -134,14 +146,16 @@ export async function connect(
 function requireWirable(project: Project, survey: Survey, options: ConnectOptions, role: HubRole): void {
   const { deployment, draft } = project
   const { hub, target } = survey.early
-  if (hub.teams !== undefined) throw new NotEditable('each team needs settings of its own')
+  if (hub.teams !== undefined) throw new NotEditable('each team needs its own Airflow settings')
   if (target.agent?.ports[shortRoleName(role)] !== undefined)
-    throw new NotEditable('it is to read through `plenum agent`, which you have to start beside it')
+    throw new NotEditable('Airflow is configured to read through `plenum agent`, which you must start alongside it')
   const images = project
     .airflow()
     .flatMap(({ image = '', dockerfile }) => [image, dockerfile ? decodeText(dockerfile).text : ''])
   if (images.some((text) => /^[^#]*airflow(?:\[.*\])?(?::|==|_VERSION=)1\.\d/im.test(text)))
-    throw new NotWirable('Airflow 1 cannot read what Plenum stores. Upgrade it first', ['plenum adopt --allow-dirty'])
+    throw new NotWirable('Airflow 1 cannot read the entries that Plenum stores. Upgrade Airflow first', [
+      'plenum adopt --allow-dirty',
+    ])
   const started = project.airflow().map(({ command }, index) => command + images[2 * index + 1])
   const scripts = readingCode(survey.code).filter(({ path }) =>
     started.some((text) => text.includes(posix.basename(path))),
@@ -150,23 +164,26 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
     ({ text }) => /\bexport +["']?AIRFLOW__SECRETS__BACKEND\w*=/.test(text),
   )
   if (exporter !== undefined)
-    throw new NotWirable(`${exporter.path} sets a secrets backend. Import its secrets, and remove that line`, [
+    throw new NotWirable(`${exporter.path} configures a secrets backend. Import its secrets, then remove that line`, [
       'plenum adopt --allow-dirty',
     ])
   const isKnown = (options.airflowVersion ?? survey.installed?.airflow ?? survey.facts.airflow) !== undefined
   if (deployment.kind === 'astro' && !isKnown)
     throw new NotWirable(
-      'the Dockerfile does not show the version of Airflow, on which the names of the services depend',
+      'cannot determine the Airflow version from the Dockerfile, and the service names depend on it',
       ['plenum adopt --allow-dirty --airflow-version VERSION'],
     )
   if (deployment.kind !== 'cfg') return
-  // Airflow writes all its options into a new airflow.cfg, and 2.7 added test_connection.
+  // Airflow writes every option into a new airflow.cfg, so a file without test_connection (added in 2.7) is probably
+  // older.
   const text = draft.read(deployment.files[0] ?? '')
   const looksOld = !isKnown && text.includes('killed_task_cleanup_time') && !text.includes('test_connection')
-  const guess = looksOld ? 'its airflow.cfg looks older than 2.7 (if it is not, give --airflow-version), and ' : ''
+  const guess = looksOld
+    ? 'airflow.cfg appears to be from before Airflow 2.7 (pass --airflow-version if that is wrong), and '
+    : ''
   if (looksOld || !readsKwargsCommand(hub.airflow.version))
     throw new NotWirable(
-      `${guess}before version 2.6.2 it cannot read its credentials from a file, so \`plenum run\` has to start it`,
+      `${guess}Airflow versions before 2.6.2 cannot read Vault credentials from a file, so start Airflow with \`plenum run\``,
       [
         ...installProvider(survey, undefined),
         ...startOnHost(project, survey, inEnvironment('plenum run', survey.early)),
@@ -178,7 +195,7 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
 type ReaderWiring = Pick<ComposeWiring, 'settings' | 'mounts' | 'envFile' | 'host'>
 
 function readerOf(project: Project, { hub, endpoint, service }: Way, role: HubRole): ReaderWiring {
-  // `plenum up` prints their warnings.
+  // Warnings about the settings are ignored here, because `plenum up` prints them.
   const named = ({ settings }: AirflowSettings): Map<string, string> =>
     new Map(settings.map((one) => [environmentName(one), one.value]))
   const none = { mounts: [], envFile: undefined, host: undefined }
@@ -186,9 +203,9 @@ function readerOf(project: Project, { hub, endpoint, service }: Way, role: HubRo
     return { ...none, settings: portable(project, hub, role, named(airflowSettings(hub, role, endpoint))) }
   const isEmbedded = hub.target.kind === 'embedded' && service === undefined
   if (!isEmbedded && isLoopback(endpoint.airflowAddress ?? endpoint.address))
-    throw new NotEditable('containers do not reach a Vault on loopback: set airflow_address in plenum.yaml')
+    throw new NotEditable('containers cannot reach a Vault on a loopback address; set airflow_address in plenum.yaml')
   const escaped = (path: string): string => path.replaceAll('$', '$$$$')
-  // The token of a platform is in a file of this machine, which the settings name.
+  // With a platform login, the settings refer to a token file on this machine, so mount it at the same path.
   if (role.login !== undefined) {
     const { settings, mounts } = composeService(hub, role, endpoint)
     return {
@@ -209,7 +226,10 @@ function readerOf(project: Project, { hub, endpoint, service }: Way, role: HubRo
   }
 }
 
-/** An airflow.cfg that all clones can share finds the credentials from its own place, which Airflow knows from its environment. */
+/**
+ * Makes a committed airflow.cfg work in every clone. The credentials path becomes relative to airflow.cfg, which is
+ * located through Airflow's environment variables.
+ */
 function portable(project: Project, hub: OpenHub, role: HubRole, settings: Map<string, string>): Map<string, string> {
   const {
     kind,
@@ -225,7 +245,7 @@ function portable(project: Project, hub: OpenHub, role: HubRole, settings: Map<s
   return settings.set(`${KWARGS}_CMD`, `sh -c ${shellQuote(script)}`)
 }
 
-/** Whether something besides Airflow's secrets backend needs this dev server. */
+/** Checks whether anything other than Airflow's secrets backend needs this dev server. */
 function isUsed(project: Project, { examination, facts, code }: Survey, server: string): boolean {
   const { draft, deployment, settings } = project
   if (deployment.files.some((file) => acceptedServers(examination.silenced, file).includes(server))) return true
@@ -258,7 +278,7 @@ function provide(project: Project, survey: Survey, compose: string): void {
   const beside = ['Dockerfile', 'dockerfile'].map((name) => posix.join(deployment.home, name)).find(exists)
   for (const { name: service, image: name, build, dockerfile, environment, args } of project.airflow()) {
     if (environment.get('_PIP_ADDITIONAL_REQUIREMENTS')?.reveal().includes(PROVIDER) === true) continue
-    // People often build the project's Dockerfile by hand, and name the result as the image.
+    // Users often build the project's Dockerfile manually and use the result as the service's `image`.
     const isByHand =
       build === undefined &&
       !/apache\/airflow\b/.test(name ?? '') &&
@@ -281,14 +301,16 @@ function checkMounts(project: Project, runFolder: string, keys: string): void {
     .containers()
     .find(({ isAirflow, mounts }) => !isAirflow && mounts.some(({ target }) => target === MOUNTED.target))
   if (heir !== undefined)
-    throw new NotEditable(`${heir.name} extends a service of Airflow, and would get its credentials`)
+    throw new NotEditable(`${heir.name} extends an Airflow service and would inherit its Vault credentials`)
   const exposing = services.flatMap(({ mounts }) => mounts).find(({ source }) => isInside(source, keys))
   if (exposing !== undefined)
-    throw new NotEditable(`Airflow mounts ${exposing.source}, and Vault's keys would be stored in it: mount less`)
+    throw new NotEditable(
+      `Airflow mounts ${exposing.source}, which would contain Vault's keys; mount only the subfolders that Airflow needs`,
+    )
   for (const { name, runsDags, mounts } of services)
     if (runsDags && mounts.some(({ source }) => isInside(source, runFolder)))
       project.draft.remarks.push({
         where: name,
-        text: "it mounts the project's folder, and with it the credentials of all roles in .plenum: mount only the folders that it needs",
+        text: "this service mounts the project's folder, which exposes every role's credentials in .plenum; mount only the folders that it needs",
       })
 }

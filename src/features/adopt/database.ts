@@ -1,6 +1,7 @@
 /**
- * Reads the connections and variables that were made in Airflow's UI. The database of a compose project is reached at the
- * port that its service publishes on this machine. If it cannot be read, the result has the commands that export them.
+ * Reads the connections and variables that were created in Airflow's UI. In a compose project, connects to the port
+ * that the database service publishes on this machine. If the database cannot be read, the result contains commands
+ * that export its contents.
  */
 import { existsSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -18,30 +19,33 @@ import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 
 export type Database =
-  /** `airflowHome` is set for an Airflow on this machine. */
+  /** `airflowHome` is set if Airflow is installed on this machine. */
   | { readonly state: 'read'; readonly reading: Reading; readonly airflowHome: string | undefined }
-  /** There is none yet, the user has skipped it, or `EXPORTS` stand for it. */
+  /** No database exists yet, the user skipped it, or the `EXPORTS` files are used instead. */
   | { readonly state: 'none' | 'skipped' | 'exported' }
   | {
       readonly state: 'unread'
       readonly why: string
-      /** They write the files that the next run reads in place of the database. */
+      /** Commands that write the export files, which the next run reads instead of the database. */
       readonly exports: readonly string[]
     }
 
 export interface DatabaseOptions extends ConsentOptions {
-  /** Is asked with the name of a `_cmd` setting before its command runs. */
+  /** Called with the name of a `_cmd` setting to confirm that its command may run. */
   readonly mayRun: (setting: string) => Promise<boolean>
   readonly signal: AbortSignal
 }
 
-/** With `skips`, only an export is read. `isInstalled`: the project's Airflow is the one on this machine. */
+/**
+ * Reads the project's Airflow database. If `skips` is true, only an existing export is used. `isInstalled` is true if
+ * the project uses the Airflow installed on this machine.
+ */
 export async function readProjectDatabase(
   project: Project,
   options: DatabaseOptions,
   { skips, isInstalled }: { readonly skips: boolean; readonly isInstalled: boolean },
 ): Promise<Database> {
-  // A command that has failed leaves an empty file.
+  // A failed export command leaves an empty file, so check the size.
   const isExported = EXPORTS.every((file) => (statSync(project.at(file), { throwIfNoEntry: false })?.size ?? 0) > 0)
   const unread = (why: string): Database =>
     isExported ? { state: 'exported' } : { state: 'unread', why, exports: exportCommands(project) }
@@ -59,22 +63,25 @@ export async function readProjectDatabase(
     }
   } catch (error) {
     if (error instanceof ImportError && error.code === 'address-untrusted')
-      return unread(`${error.message}; --trust accepts it`)
+      return unread(`${error.message}; pass --trust to allow the connection`)
     if (error instanceof AirflowDatabaseError || error instanceof ImportError) return unread(error.message)
     throw error
   }
 }
 
-/** A string says why the database is out of reach. Undefined if there is none. */
+/**
+ * Locates Airflow's database. Returns a string with the reason if it is unreachable, or undefined if there is no
+ * database.
+ */
 async function locateDatabase(
   project: Project,
   { mayRun }: DatabaseOptions,
   isInstalled: boolean,
 ): Promise<DatabaseSource | string | undefined> {
   const { kind } = project.deployment
-  // The Astro CLI chooses the port at each start, and another project may have the usual one.
-  if (kind === 'astro') return 'the Astro CLI runs it'
-  if (kind === 'helm') return 'only the cluster reaches it'
+  // The Astro CLI picks the database port at each start, and the default port may belong to another project.
+  if (kind === 'astro') return 'it is managed by the Astro CLI'
+  if (kind === 'helm') return 'it is only reachable from inside the cluster'
   const { cfg, usedHome, path: airflowHome } = homeOf(project, isInstalled)
   const environment = processesOf(project, NO_STORES).find(({ runsDags }) => runsDags)?.environment
   const env: EnvSource = {
@@ -87,13 +94,13 @@ async function locateDatabase(
   const dsn = readDsn(source.target.dsn)
   if (dsn.kind === 'sqlite') {
     if (existsSync(dsn.path)) return source
-    // That Airflow has not made its database yet.
+    // The installed Airflow has not created its database yet.
     if (usedHome !== undefined && dsn.path === join(usedHome, 'airflow.db')) return undefined
     if (kind === 'cfg')
       return existsSync(join(airflowHome, 'airflow.db'))
-        ? `${cfg} names another file than the airflow.db beside it`
+        ? `${cfg} points to a different file than the airflow.db next to it`
         : undefined
-    return kind === 'compose' ? 'it is inside a container' : 'no file says where it is'
+    return kind === 'compose' ? 'it is inside a container' : 'no project file specifies its location'
   }
   if (kind !== 'compose') return source
   const [{ path: host, port }] = dsn.endpoints
@@ -103,10 +110,12 @@ async function locateDatabase(
   const published = service.ports.find(
     ({ target, address }) => target === port && /^(?:|0\.0\.0\.0|127\.0\.0\.1)$/.test(address),
   )
-  return published === undefined ? `the service ${host} publishes no port` : onLoopback(source, published.published)
+  return published === undefined
+    ? `the service ${host} does not publish a port`
+    : onLoopback(source, published.published)
 }
 
-/** `usedHome` is the home of an installed Airflow that no file of the project starts. */
+/** Locates Airflow's home folder. `usedHome` is set for an installed Airflow that no project file starts. */
 function homeOf(project: Project, isInstalled: boolean) {
   const { kind, home } = project.deployment
   const cfg = project.settings.find((path) => formatOf(path) === 'cfg')
@@ -124,21 +133,27 @@ function onLoopback(source: DatabaseSource, port: number): DatabaseSource {
   return { ...source, target: parseDsn(local, schema === undefined ? {} : { schema }) }
 }
 
-/** In `.plenum`, which git and Docker ignore, and other users cannot read. */
+/** The export files. They are stored in `.plenum`, which git and Docker ignore and other users cannot read. */
 export const EXPORTS = ['.plenum/connections-export.json', '.plenum/variables-export.json'] as const
 
-/** Whether it is from a file that `exportCommands` write, and not from one that may be years old. */
+/**
+ * Checks whether the entry comes from a file written by `exportCommands`, rather than from another export that may be
+ * years old.
+ */
 export function isFreshExport({ origin: { place } }: FoundEntry): boolean {
   return 'file' in place && EXPORTS.some((file) => place.file.endsWith(file))
 }
 
-/** Airflow prints its log to standard output, so the export goes through a file. */
+/** Exports through a temporary file, because Airflow writes its log to stdout. */
 const EXPORT_CONNECTIONS = 'f=$(mktemp -d)/c.json && airflow connections export $f >&2 && cat $f && rm $f'
-/** `airflow variables export` parses each value as JSON, and so turns `1.10` into `1.1`. */
+/**
+ * Exports variables with Python, because `airflow variables export` parses each value as JSON and turns `1.10` into
+ * `1.1`.
+ */
 const EXPORT_VARIABLES =
   'import json,os; o=os.dup(1); os.dup2(2,1); from airflow import models,settings; print(json.dumps({v.key:v.val for v in settings.Session().query(models.Variable)}),file=os.fdopen(o,"w"),flush=True)'
 
-/** The start of a command that runs in a release's scheduler. */
+/** Returns the prefix that runs a command in a release's scheduler pod. */
 export function inScheduler({ name, namespace }: Place): string {
   const pod = `kubectl -n ${namespace} get pod -l component=scheduler,release=${name} -o name | head -1`
   return `kubectl -n ${namespace} exec "$(${pod})" -c scheduler --`
@@ -149,7 +164,7 @@ interface Place {
   readonly namespace: string
 }
 
-/** `release` is given for a chart. */
+/** Returns the commands that export Airflow's connections and variables. Pass `release` for a Helm chart. */
 export function exportCommands(project: Project, release?: Place): string[] {
   const { deployment } = project
   const programs = [`sh -c ${shellQuote(EXPORT_CONNECTIONS)}`, `python -c ${shellQuote(EXPORT_VARIABLES)}`]

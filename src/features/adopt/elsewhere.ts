@@ -1,4 +1,4 @@
-/** Tells the user where to run adopt, if the given folder has several Airflows, or only a part of one. */
+/** Suggests where to run adopt if the given folder contains several Airflow deployments, or only part of one. */
 import { existsSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { type ChartOptions, chartFlags } from './chart-release.ts'
@@ -26,7 +26,7 @@ export function whereToRun(
     if (new Set(commands).size > 1)
       return {
         kind: 'wiring',
-        text: `${shown(resolve(path))} has ${new Set(commands).size} Airflows. Choose one`,
+        text: `${shown(resolve(path))} contains ${new Set(commands).size} Airflow deployments. Choose one`,
         commands: [...new Set(commands)],
       }
   }
@@ -37,6 +37,6 @@ export function whereToRun(
   const mounted = project.airflow().flatMap(({ runsDags, mounts }) => (runsDags ? mounts : []))
   const above = mounted.find(({ source }) => !isInside(project.folder, source) && isInside(root, source))
   if (above === undefined) return undefined
-  const text = `Airflow mounts ${shown(above.source)}, whose code may read any value. Run adopt on the whole repository`
+  const text = `Airflow also mounts ${shown(above.source)}, and code in that folder may read any value. Run adopt on the whole repository`
   return { kind: 'wiring', text, commands: [withFiles(root, deployment)] }
 }

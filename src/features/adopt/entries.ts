@@ -1,4 +1,4 @@
-/** Chooses the entries of an adoption, and edits the code so that it asks for them. */
+/** Chooses the entries to adopt, and edits the DAG code to look them up. */
 import { isAcceptedRead } from './model/accepted.ts'
 import type { Remark } from './model/draft.ts'
 import { OldValues, sourcesOf } from './model/needs.ts'
@@ -18,15 +18,15 @@ import { selectWith } from '../import/index.ts'
 import type { Survey } from './survey.ts'
 
 export interface EntryInput {
-  /** With only the values that may go to Vault. */
+  /** The sources, filtered to the values that can be moved to Vault. */
   readonly readings: readonly Reading[]
   readonly code: readonly CodeFile[]
   readonly processes: readonly AirflowProcess[]
   readonly containers: readonly Container[]
-  /** Whether values may leave their files, and code may come to need a new entry. */
+  /** Whether values may be removed from their files, and code edits may introduce new entries. */
   readonly moves: boolean
   readonly editsCode: boolean
-  /** Plain environment variables that are not to be imported. */
+  /** Plain environment variables to exclude from the import. */
   readonly without: readonly string[]
 }
 
@@ -60,7 +60,7 @@ export async function chooseEntries(survey: Survey, input: EntryInput): Promise<
   const versions = [early.hub.airflow.version, survey.installed?.airflow]
   const edits = input.editsCode
     ? await editDagCode(input.code, {
-        // The imports of Airflow 2 work on both, so they serve where the version is a guess.
+        // Use Airflow 2 imports if the version is uncertain, because they work on both Airflow 2 and 3.
         airflow: versions.some((one) => one?.startsWith('2')) || hub.doubts.length > 0 ? 2 : 3,
         ...(moves ? values.names() : {}),
         stays: (read) => isAcceptedRead(examination.silenced, read),
@@ -82,7 +82,7 @@ export async function chooseEntries(survey: Survey, input: EntryInput): Promise<
   ].filter((name) => !refused.has(name))
   const leaving = new Set(first.entries.flatMap((entry) => (entry.kind === 'secret' ? [] : namesOf(entry))))
   const moved = moves ? unreadNames([...new Set(names)], code, containers, leaving) : []
-  // What becomes part of a connection or a variable is not kept a second time, in the project's secret.
+  // Values that become part of a connection or variable are not stored again in the project's service secret.
   const rest = moved.length === 0 ? first : select(moved)
   const parts = readings.flatMap(({ found }) => found).filter(({ kind, id }) => kind === 'name' && moved.includes(id))
   const assign = projectAssigner(teams.rules)
@@ -99,24 +99,24 @@ export async function chooseEntries(survey: Survey, input: EntryInput): Promise<
   return { selection: { ...rest, entries }, edits, code, moved }
 }
 
-/** Explains each environment variable that becomes several entries. */
+/** Returns a remark for each environment variable that becomes several entries with different spellings. */
 export function spellingRemarks(entries: readonly ImportedEntry[], { asked }: Survey): Remark[] {
   const fromVariables = entries.filter((entry) => entry.kind !== 'secret' && namesOf(entry).length > 0)
   return [...groupBy(fromVariables, caselessKey).values()].flatMap((all) => {
     if (all.length < 2) return []
     const spellings = all.map(({ id }) => `${id} (${asked.get(id.toUpperCase())?.get(id) ?? 'already defined'})`)
     const text =
-      'stored under each spelling that may be looked up, because Vault is case-sensitive and the environment variable was not'
+      'stored under each spelling that may be looked up, because Vault lookups are case-sensitive, unlike lookups in the environment'
     return { where: spellings.join(' and '), text }
   })
 }
 
-/** The environment variables that an entry comes from. */
+/** Returns the names of the environment variables that an entry comes from. */
 function namesOf({ origins }: ImportedEntry): string[] {
   return origins.flatMap(({ place }) => (place.kind === 'lines' ? place.name : []))
 }
 
-/** Those of `names` that nothing reads once the code is edited, and the variables in `leaving` are gone. */
+/** Returns the `names` that nothing reads once the code is edited and the variables in `leaving` are removed. */
 function unreadNames(
   names: readonly string[],
   code: readonly CodeFile[],
@@ -138,7 +138,7 @@ function takenIds({ readings, early, valueless }: Survey): NonNullable<EditOptio
   const found = readings.flatMap((one) => one.found)
   const all = [...early.hub.entries.filter((entry) => !valueless.includes(entry)), ...found]
   const of = (wanted: string): Set<string> => new Set(all.flatMap(({ kind, id }) => (kind === wanted ? id : [])))
-  // Code that reads AIRFLOW_VAR_X means the very variable that is imported from there.
+  // Code that reads AIRFLOW_VAR_X refers to the variable imported from that name, so the ID is not a conflict.
   const plain = new Set([...of('name')].map((name) => name.toLowerCase()))
   const isMeant = (id: string): boolean =>
     !plain.has(id) && found.some((one) => one.id === id && one.environmentName?.startsWith('AIRFLOW_VAR_') === true)

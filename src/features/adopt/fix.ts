@@ -1,4 +1,7 @@
-/** `plenum doctor --fix`: the edits of adopt that need no Vault. Git is the way back. */
+/**
+ * `plenum doctor --fix`: applies the adopt edits that do not need Vault. There is no undo record, so users revert with
+ * git.
+ */
 import { isAcceptedRead } from './model/accepted.ts'
 import { declareConnection, keepDollar, meantOption, respelt } from './model/corrections.ts'
 import { formatOf } from './model/settings.ts'
@@ -26,7 +29,7 @@ export interface FixOptions extends Omit<Asking, 'dryRun'>, EnvironmentOptions {
   readonly exclude?: readonly string[] | undefined
 }
 
-/** It edits only what doctor reports. @throws {CommandError} */
+/** Fixes the findings that `plenum doctor` reports, and edits nothing else. @throws {CommandError} */
 export async function fixFindings(path: string, options: FixOptions): Promise<Pick<Adoption, 'status' | 'files'>> {
   const { examination, facts } = await examineWithFacts({
     folder: path,
@@ -38,7 +41,7 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
   const project = new Project(path, locateAirflow(path, options)[0], options, airflow)
   const { code } = project.code()
   await correctOptions(project, findings, options)
-  // A fix may be meant to uncover a default, but must not make a read fail.
+  // A fix may intentionally make a lookup fall back to its default, but must not make a lookup fail.
   const allows = ({ kind, id, change }: LookupChange): boolean =>
     change !== 'lost' || uses.every((use) => use.kind !== kind || use.id !== id || use.hasDefault)
   draftSafeEdits(project, findings, { airflow, code, uses, allows, whenUnset: '' })
@@ -59,7 +62,10 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
   return { status: 'done', files }
 }
 
-/** Lines that are only added lose nothing, whether git has the file or not. */
+/**
+ * Requires that git can revert the edits. Edits that only add lines lose nothing, so they are allowed in untracked
+ * files too.
+ */
 function requireWayBack(project: Project, edits: readonly FileEdit[]): void {
   project.requireClean(true)
   const lost = edits.filter(
@@ -67,10 +73,14 @@ function requireWayBack(project: Project, edits: readonly FileEdit[]): void {
       hunks.reveal().some(({ before, after }) => !after.startsWith(before)) && !mayBeTracked(path, project.env.all()),
   )
   if (lost.length === 0) return
-  throw new CommandError('adopt-tree-dirty', `git could not bring back ${lost.map(({ shown }) => shown).join(', ')}`, {
-    hint: 'keep a copy of what git does not track, and add --allow-dirty',
-    status: 2,
-  })
+  throw new CommandError(
+    'adopt-tree-dirty',
+    `cannot safely edit files that git does not track: ${lost.map(({ shown }) => shown).join(', ')}`,
+    {
+      hint: 'back up the untracked files, then pass --allow-dirty',
+      status: 2,
+    },
+  )
 }
 
 const STOPS_AIRFLOW = new Set([
@@ -81,11 +91,15 @@ const STOPS_AIRFLOW = new Set([
 
 function faultAtStart(facts: Facts): string | undefined {
   const given = facts.settings.filter(({ name, value }) => name.startsWith('AIRFLOW__SECRETS__BACKEND') && value !== '')
-  if (given.every(({ value }) => value.endsWith('.VaultBackend'))) return 'no file has the settings for its login'
+  if (given.every(({ value }) => value.endsWith('.VaultBackend')))
+    return "no file contains the backend's login settings"
   return checkRules(facts).find(({ code }) => STOPS_AIRFLOW.has(code))?.text
 }
 
-/** Airflow has never read a misspelt option, so the rules first judge the project as it would be. */
+/**
+ * Corrects misspelt backend options. Airflow has ignored them until now, so doctor's rules are first run on the
+ * corrected project.
+ */
 async function correctOptions(
   { folder, draft, env }: Project,
   findings: readonly DoctorFinding[],
@@ -107,12 +121,13 @@ async function correctOptions(
   const fault = faultAtStart(await gatherFacts({ ...files, read }))
   const where = [...texts.keys()].join(', ')
   draft.attempt(where, () => {
-    if (twin !== undefined) throw new NotEditable(`${twin.at.file} has ${twin.name} already`)
-    if (fault !== undefined) throw new NotEditable(`with the option spelt right, Airflow may not start: ${fault}`)
+    if (twin !== undefined) throw new NotEditable(`${twin.at.file} already sets ${twin.name}`)
+    if (fault !== undefined)
+      throw new NotEditable(`Airflow may fail to start if the option's spelling is corrected: ${fault}`)
     for (const [file, text] of texts) draft.write(file, text)
     draft.remarks.push({
       where,
-      text: 'with the option spelt right, Airflow asks that backend before its environment and database',
+      text: "with the option's spelling corrected, Airflow checks the secrets backend before its environment and database",
     })
   })
 }
@@ -132,7 +147,7 @@ function correctEntries(project: Project, findings: readonly DoctorFinding[], op
         try {
           openHubText(hub, draft.read(HUB_FILE), options, silent, 'unchecked')
         } catch (error) {
-          throw error instanceof ProblemsError ? new NotEditable(`${HUB_FILE} would not be valid with ${id}`) : error
+          throw error instanceof ProblemsError ? new NotEditable(`adding ${id} would make ${HUB_FILE} invalid`) : error
         }
       })
   }

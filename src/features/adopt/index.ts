@@ -1,2 +1,2 @@
-/** What other features use of `adopt`. */
+/** The exports of `adopt` that other features use. */
 export { fixFindings } from './fix.ts'

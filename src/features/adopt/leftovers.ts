@@ -1,6 +1,6 @@
 /**
- * Drafts the removal of what will be in Vault from the project's files. It takes the proof for granted: no file is
- * written without it.
+ * Drafts the removal of imported values from the project's files. It assumes that the import succeeds, because no file
+ * is written until the import is verified.
  */
 import { basename } from 'node:path'
 import { textOf } from './model/compose.ts'
@@ -21,7 +21,10 @@ import type { Project } from './project.ts'
 import { lineEndOf } from '../../base/text/edit.ts'
 import { append } from '../../base/collections/groups.ts'
 
-/** Returns the ids of the connections and variables that stay in a file too. Remarks say why. */
+/**
+ * Drafts the removals. Returns the IDs of connections and variables that also remain in a file, and adds remarks that
+ * explain why.
+ */
 export function removeLeftovers(
   project: Project,
   opened: OpenedImport,
@@ -37,7 +40,7 @@ export function removeLeftovers(
   for (const { id, origins } of kept)
     draft.remarks.push({
       where: origins[0]?.where ?? '',
-      text: `${id} stays: other releases use this file`,
+      text: `${id} was not removed because other releases use this file`,
       isDetail: true,
     })
   const declared = declaredEntries(hub)
@@ -76,14 +79,14 @@ export function removeLeftovers(
   const stay = left.filter(({ reason }) => reason !== 'gone')
   const manual = byHand.filter(({ where: [first = ''] }) => !gone.has(first))
   for (const { where, name, id, text } of stay)
-    draft.remarks.push({ where, text: `${name ?? id} stays: ${text}`, isDetail: true })
+    draft.remarks.push({ where, text: `${name ?? id} was not removed: ${text}`, isDetail: true })
   for (const { where, text } of manual) draft.remarks.push({ where: where[0] ?? '', text })
   const ids = new Set([...stay.map(({ id }) => id), ...manual.flatMap((one) => one.ids)])
   const copies = [...kept, ...entries.filter(({ id }) => ids.has(id) || !isEdited)]
   return copies.flatMap(({ kind, id }) => (kind === 'secret' ? [] : id))
 }
 
-/** By file, what a source has. `isMoved` tells whether Vault will have it. */
+/** Groups a source's entries by file. The returned `isMoved` checks whether an entry will be in Vault. */
 function byFile(
   { readings, selection }: OpenedImport,
   wanted: FoundEntry['origin']['source'],
@@ -95,9 +98,12 @@ function byFile(
   return { files, isMoved: ({ origin }) => moved.has(origin) }
 }
 
-/** An export stays as an empty file, for scripts that load it into Airflow. Returns the places that are gone. */
+/**
+ * Empties imported export files instead of deleting them, because scripts may still load them into Airflow. Returns the
+ * removed locations.
+ */
 function emptyExports(project: Project, opened: OpenedImport, code: readonly CodeFile[]): string[] {
-  // What could not be read is not in Vault.
+  // Keep the exports if anything in them could not be read, because those values are not in Vault.
   const findings = opened.readings.flatMap((one) => (one.source === 'airflow-export' ? one.findings : []))
   if (findings.some(({ severity }) => severity === 'error')) return []
   const { files, isMoved } = byFile(opened, 'airflow-export')
@@ -107,7 +113,7 @@ function emptyExports(project: Project, opened: OpenedImport, code: readonly Cod
     const path = project.pathOf(file)
     const isOpened = python.some(({ text }) => text.includes(basename(file)))
     const isWhole = found.every((one) => isMoved(one) || defaults.has(one.origin.where))
-    // The database still has all that an export for adopt has.
+    // An export made for adopt can always be emptied, because the database still has its contents.
     if (!found.every(isFreshExport) && (isOpened || !isWhole)) return []
     const isDone = project.draft.attempt(path, () =>
       project.draft.write(path, path.endsWith('.env') ? '' : `{}${lineEndOf(project.draft.read(path))}`),
@@ -116,7 +122,7 @@ function emptyExports(project: Project, opened: OpenedImport, code: readonly Cod
   })
 }
 
-/** Returns the places that are gone from airflow_settings.yaml. Its pools stay. */
+/** Removes imported entries from airflow_settings.yaml, and returns their locations. Pools are not changed. */
 function dropFromAstroSettings(project: Project, opened: OpenedImport): string[] {
   const { files, isMoved } = byFile(opened, 'airflow-settings')
   return [...files].flatMap(([file, all]) => {

@@ -1,4 +1,4 @@
-/** Loads a project's DAGs in a real Airflow, with the environment that its DAG processor has. */
+/** Loads a project's DAGs in a real Airflow, using the environment of its DAG processor. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, relative, resolve } from 'node:path'
@@ -10,21 +10,24 @@ import { run } from '../../base/system/run.ts'
 
 export interface LoadedDags {
   readonly ids: readonly string[]
-  /** The files that do not import, relative to the project. Their errors are not passed on, because they may quote a value. */
+  /**
+   * The files that fail to import, relative to the project. Their errors are omitted, because they may contain a
+   * secret.
+   */
   readonly broken: readonly string[]
 }
 
 export interface LoadOptions {
   readonly python: string
   readonly processes: readonly AirflowProcess[]
-  /** The paths of DAG code. */
+  /** The paths of the DAG files. */
   readonly files: readonly string[]
   /** The keyword arguments of the secrets backend, if Airflow has one. */
   readonly kwargs: object | undefined
   readonly signal: AbortSignal
 }
 
-/** The Python of the virtual environment that is active, if that has Airflow. */
+/** Returns the Python interpreter of the active virtualenv, if Airflow is installed in it. */
 export function activeAirflow({ env }: Project): string | undefined {
   const folder = env.get('VIRTUAL_ENV') ?? ''
   return folder !== '' && existsSync(join(folder, 'bin/airflow')) ? join(folder, 'bin/python') : undefined
@@ -42,10 +45,16 @@ bag = DagBag(folder)
 print("\\nPLENUM", json.dumps({"ids": sorted(bag.dags), "broken": sorted(bag.import_errors)}), file=sys.__stdout__)
 `
 
-/** Airflow's own settings, and what belongs to a container or would let the project choose what Python runs. */
+/**
+ * Project variables that are not passed to Python: Airflow's own settings, container-specific paths, and anything that
+ * controls which code Python loads.
+ */
 const NOT_PASSED = /^(?:AIRFLOW_(?:_|CONFIG$|HOME$)|PATH$|HOME$|PYTHON|LD_|DYLD_)/
 
-/** Airflow gets a home of its own and none of the project's settings, so that it touches no database. */
+/**
+ * Loads the DAGs with a temporary Airflow home and none of the project's Airflow settings, so that no database is
+ * touched.
+ */
 export async function loadDags(project: Project, options: LoadOptions): Promise<LoadedDags> {
   const { python, processes, files, kwargs, signal } = options
   const given = [...(processes.find(({ runsDags }) => runsDags)?.environment ?? [])]
@@ -71,14 +80,17 @@ export async function loadDags(project: Project, options: LoadOptions): Promise<
   )
   const answer = /^PLENUM (.*)/m.exec(stdout)?.[1]
   if (answer === undefined)
-    throw new CommandError('python-not-started', `${python} did not load the project's DAGs`, {
-      hint: 'run it again with --airflow and a Python that has Airflow and its HashiCorp provider, or with --skip proof',
+    throw new CommandError('python-not-started', `could not load the project's DAGs with ${python}`, {
+      hint: 'pass --airflow with a Python that has Airflow and its HashiCorp provider installed, or pass --skip proof',
     })
   const { ids, broken } = JSON.parse(answer) as LoadedDags
   return { ids, broken: broken.map((file) => relative(project.folder, resolve(dags, file))) }
 }
 
-/** The folder that a service mounts under this name, else the one beside the deployment, else the one that has the code. */
+/**
+ * Finds the folder called `name`. Prefers a folder that a service mounts, then one next to the deployment, then one
+ * that contains the code.
+ */
 export function folderOf(project: Project, name: string, files: readonly string[]): string {
   const mounts = project.airflow().flatMap((one) => (one.runsDags ? one.mounts : []))
   const beside = join(project.at(project.deployment.home), name)

@@ -1,4 +1,4 @@
-/** Finds the files that start a repository's Airflow, in any of its folders. */
+/** Finds the files that start Airflow, anywhere in a repository. */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join, posix, relative, resolve } from 'node:path'
 import { ASTRO_OVERRIDE } from './model/astro.ts'
@@ -19,7 +19,10 @@ import { type EnvSource } from '../../hub/index.ts'
 type LocateOptions = EnvironmentOptions &
   Omit<ChartOptions, 'signal'> & { readonly file?: readonly string[] | undefined }
 
-/** The best candidates. `file` has the compose or values files that the user has chosen. @throws {CommandError} */
+/**
+ * Returns the best deployment candidates. `options.file` lists the compose or values files that the user selected.
+ * @throws {CommandError}
+ */
 export function locateAirflow(folder: string, options: LocateOptions): readonly [Deployment, ...Deployment[]] {
   const { file: named = [], environment } = options
   const env = envSourceOf(options)
@@ -29,8 +32,8 @@ export function locateAirflow(folder: string, options: LocateOptions): readonly 
     const [first, ...rest] = found
     if (first?.kind === 'helm') return [first, ...rest]
     throw wrongCall(
-      `${flag?.[0]} is for a Helm chart, and no values of Airflow's chart were found`,
-      'name them with --file',
+      `${flag?.[0]} applies only to a Helm chart, but no values files for the Airflow chart were found`,
+      'specify the values files with --file',
     )
   }
   if (named.length > 0) {
@@ -44,7 +47,7 @@ export function locateAirflow(folder: string, options: LocateOptions): readonly 
   const charts = chartsIn(files, (paths) => environmentsByName(paths, environment)).map(wired)
   if (flag !== undefined) return ofChart(chooseDeployment(charts))
   const rest = [...astroProjects(files), ...composeProjects(folder, files, env), ...others(files)].map(wired)
-  // A repository may run compose with one environment and the chart with another.
+  // A repository may use compose for one environment and the chart for another.
   const file = join(folder, HUB_FILE)
   const target = existsSync(file) ? peekHub({ folder, file }, options)?.environments.get(environment) : undefined
   const isTaken = rest.some((one) =>
@@ -66,7 +69,10 @@ function environmentsByName(paths: readonly string[], environment: string): Map<
   )
 }
 
-/** In the folder of an Airflow that was adopted from the root of its repository, that root is meant. */
+/**
+ * Returns the project folder for `path`. If `path` is an Airflow folder that was adopted from the repository root,
+ * returns that root.
+ */
 export function projectFolder(path: string, options: EnvironmentOptions): string {
   const { processEnv, environment } = options
   const [folder, above] = [resolve(path), nearestHub(path)?.folder]
@@ -84,8 +90,10 @@ function namedDeployment(folder: string, named: readonly string[], tree: FolderF
   if (wrong === undefined && startsAirflow(folder, files, env))
     return { kind: 'compose', home: posix.dirname(files[0] ?? ''), files, isNamed: true }
   const message =
-    wrong === undefined ? `${named.join(', ')} starts no Airflow` : `${wrong} is not a file in ${resolve(folder)}`
-  throw wrongCall(message, "give --file the project's compose file, or the values of Airflow's chart")
+    wrong === undefined
+      ? `no Airflow deployment found in ${named.join(', ')}`
+      : `${wrong} is not a file in ${resolve(folder)}`
+  throw wrongCall(message, "use --file with the project's compose file or the values file of the Airflow chart")
 }
 
 function astroProjects({ paths }: FolderFiles): Deployment[] {
@@ -112,7 +120,7 @@ function composeProjects(folder: string, tree: FolderFiles, env: EnvSource): Dep
     ].filter(({ files }) => startsAirflow(folder, files, env))
   })
   const withParts = found.map((one: Deployment) => ({ ...one, included: includedBy(one, tree) }))
-  // A file that the usual one includes is a part of that one.
+  // A file included by the default compose file is not a separate deployment.
   const parts = new Set(withParts.flatMap(({ isNamed, included }) => (isNamed === true ? [] : included)))
   return withParts.filter(({ files: [file = ''] }) => !parts.has(file))
 }
@@ -125,7 +133,9 @@ function includedBy({ files }: Deployment, tree: FolderFiles): string[] {
   })
 }
 
-/** A file that only adds to another one names no image. */
+/**
+ * Checks whether the compose files define an Airflow service with an image or build. Override-only files have neither.
+ */
 function startsAirflow(folder: string, paths: readonly string[], env: EnvSource): boolean {
   const files = filesNamed(new Map())
   const opened = paths.flatMap((path) => files.read(join(folder, path)) ?? [])
@@ -141,7 +151,8 @@ function others(tree: FolderFiles): Deployment[] {
   return paths.flatMap((path): Deployment[] => {
     const one = { home: posix.dirname(path), files: [path] }
     if (posix.basename(path) !== 'airflow.cfg') return []
-    // The settings would name a path of this machine, which a container does not have.
+    // Skip an airflow.cfg used in a container, because the new settings would refer to a path that exists only on this
+    // machine.
     if (isCopied || has(path, /^dags_folder *= *\/(?:opt|usr\/local)\/airflow\//m)) return []
     return [{ kind: 'cfg', ...one, home: /^(?:airflow|config)$/.test(one.home) ? '.' : one.home }]
   })

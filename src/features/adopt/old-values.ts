@@ -1,11 +1,13 @@
-/** An undo returns the project to its values from before the adoption. This warns of those that Vault has replaced since. */
+/**
+ * Warns about values that changed in Vault after the adoption, because an undo restores the project's original values.
+ */
 import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { readChangeRecord } from '../../hub/change-records.ts'
 import { RENAMED_FROM, SOURCE } from '../../hub/index.ts'
 import { someOf } from './model/step.ts'
 
-/** `since` is the time of the adoption, in Unix ms. */
+/** Warns about entries that were replaced or removed after `since`, the time of the adoption in Unix milliseconds. */
 export function warnOfOldValues(entries: readonly Entry[], since: number, observer: Observer): void {
   const changed = (how: 'replaced' | 'removed'): string =>
     someOf(entries.filter((entry) => changeOf(entry, since) === how).map(titleOf))
@@ -13,10 +15,11 @@ export function warnOfOldValues(entries: readonly Entry[], since: number, observ
   if (replaced !== '')
     warn(
       observer,
-      `Vault has a newer value of ${replaced}: after the undo, the project uses the one from before adopt`,
-      'Vault keeps the newer value; `plenum show ID --reveal FIELD` prints it while plenum.yaml exists',
+      `Vault has a newer value for ${replaced}; after the undo, the project will use the value from before the adoption`,
+      'the newer value remains in Vault; print it with `plenum show ID --reveal FIELD` while plenum.yaml still exists',
     )
-  if (removed !== '') warn(observer, `the undo brings back what was removed from Vault since adopt: ${removed}`)
+  if (removed !== '')
+    warn(observer, `the undo will restore values that were removed from Vault after the adoption: ${removed}`)
 }
 
 function changeOf({ stored }: Entry, since: number): 'replaced' | 'removed' | undefined {
@@ -27,7 +30,7 @@ function changeOf({ stored }: Entry, since: number): 'replaced' | 'removed' | un
     const isNewId = RENAMED_FROM in marks && oldest.createdAt > since
     return !isNewId && (newest.deletedAt ?? Infinity) > since ? 'removed' : undefined
   }
-  // A rename writes the same value again, and records when it was first written.
+  // A rename rewrites the same value, so use the original write time that the rename recorded.
   const { version, createdAt } = newest
   const written = readChangeRecord(marks, { action: 'write', version, at: createdAt })?.origin?.at ?? createdAt
   return version > 1 && written > since ? 'replaced' : undefined

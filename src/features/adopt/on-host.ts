@@ -1,8 +1,9 @@
 /**
- * An Airflow that is installed on this machine and started from a shell. If the project has no airflow.cfg, no file gets
- * settings: `plenum run` supplies them at each start.
+ * Handles an Airflow that is installed on this machine and started from a shell. If the project has no airflow.cfg, no
+ * settings are written to files. Instead, `plenum run` supplies them at each start.
  *
- * Invariant: values leave their files only if `plenum run` can start that Airflow, and replaces no other backend in it.
+ * Invariant: values are removed from their files only if `plenum run` can start this Airflow without replacing another
+ * secrets backend.
  */
 import { existsSync } from 'node:fs'
 import { isAbsolute, join, posix, relative } from 'node:path'
@@ -25,7 +26,7 @@ import { folderOf } from './load-dags.ts'
 import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 
-/** The part of the survey that is needed here. */
+/** The subset of `Survey` that this module needs. */
 interface Surveyed {
   readonly installed: FoundAirflow | undefined
   readonly facts: Facts
@@ -36,7 +37,7 @@ interface Surveyed {
 const AGAIN = 'plenum adopt --allow-dirty'
 const DAGS_FOLDER = 'AIRFLOW__CORE__DAGS_FOLDER'
 
-/** A variable of the shell, else of the project's env files. */
+/** Returns a variable from the shell, falling back to the project's env files. */
 function variableOf(project: Project, name: string): string | undefined {
   return project.env.get(name) || inEnvFiles(project, name)
 }
@@ -45,7 +46,7 @@ function inEnvFiles(project: Project, name: string): string | undefined {
   return processesOf(project, NO_STORES)[0]?.environment.get(name)?.reveal() || undefined
 }
 
-/** The home that the project has for Airflow, relative to it. */
+/** Returns the project's own Airflow home, relative to the project's folder. */
 function ownHome(project: Project): string | undefined {
   const {
     kind,
@@ -57,7 +58,10 @@ function ownHome(project: Project): string | undefined {
   return ['.', 'airflow'].find((folder) => existsSync(project.at(join(folder, 'airflow.db'))))
 }
 
-/** Absolute. Undefined if an env file names a folder that does not exist here, such as `$(pwd)`. */
+/**
+ * Returns the absolute path of Airflow's home. Undefined if an env file specifies a folder that does not exist here,
+ * such as `$(pwd)`.
+ */
 export function airflowHomeOf(project: Project): string | undefined {
   const named = ownHome(project) ?? variableOf(project, 'AIRFLOW_HOME')
   if (named === undefined || project.env.get('AIRFLOW_HOME') === named)
@@ -70,21 +74,23 @@ const STARTS_AIRFLOW = /^(?!.*\bplenum run\b).*\bairflow["']? +(?:standalone|sch
 /** @throws {NotEditable} */
 export function requireRunnable(project: Project, { installed, facts, code }: Surveyed, place: HubPlace): void {
   if (facts.hasAirflowImage)
-    throw new NotEditable('it runs in a container that no compose file, Astro project or chart values here start')
+    throw new NotEditable(
+      'Airflow runs in a container that is not started by any compose file, Astro project or chart values in this project',
+    )
   if (installed === undefined)
     throw new NotEditable(
-      'no file here starts it, and there is no `airflow` on PATH. If you start it on this machine, activate its virtualenv and run adopt again: `plenum run` then starts it with Vault',
+      'no project file starts Airflow, and `airflow` is not on PATH. If you run Airflow on this machine, activate its virtualenv and run adopt again. You can then start it with `plenum run` to use Vault',
     )
   const { python, airflow, provider } = installed
   if (provider === undefined)
-    throw new NotWirable(`Airflow ${airflow} lacks the provider that \`plenum run\` needs. Install it`, [
-      [python, '-m', 'pip', 'install', `apache-airflow==${airflow}`, PROVIDER].map(shellQuote).join(' '),
-      AGAIN,
-    ])
+    throw new NotWirable(
+      `Airflow ${airflow} does not have the HashiCorp provider, which \`plenum run\` requires. Install the provider`,
+      [[python, '-m', 'pip', 'install', `apache-airflow==${airflow}`, PROVIDER].map(shellQuote).join(' '), AGAIN],
+    )
   const script = readingCode(code).find(({ path, text }) => !/\.(?:py|txt)$/.test(path) && STARTS_AIRFLOW.test(text))
   if (script !== undefined)
     throw new NotEditable(
-      `${script.path} starts it without Vault. Put \`plenum run --\` before each airflow command there, and run adopt again`,
+      `${script.path} starts Airflow without Vault. Prefix each airflow command in that file with \`plenum run --\`, then run adopt again`,
     )
   const path = variableOf(project, 'AIRFLOW_CONFIG') ?? join(airflowHomeOf(project) ?? '', 'airflow.cfg')
   const cfg = filesNamed(new Map()).read(project.at(path))
@@ -93,12 +99,15 @@ export function requireRunnable(project: Project, { installed, facts, code }: Su
   const backend = setting('AIRFLOW__SECRETS__BACKEND')
   if (backend !== '' && !(backend === BACKEND && leadsToHub(setting(KWARGS) || setting(`${KWARGS}_CMD`), place)))
     throw new NotWirable(
-      `its environment or ${path} sets another secrets backend, which \`plenum run\` would replace. Import its secrets, and remove that setting`,
+      `Airflow's environment or ${path} configures another secrets backend, which \`plenum run\` would replace. Import its secrets, then remove that setting`,
       [AGAIN],
     )
 }
 
-/** The commands that start Airflow, in the project's folder. `through` is the `plenum run` command, if it needs one. */
+/**
+ * Returns the commands that start Airflow from the project's folder. `through` is the `plenum run` prefix, if one is
+ * needed.
+ */
 export function startOnHost(project: Project, survey: Surveyed, through?: string): string[] {
   const here = (path: string): string => {
     const inside = relative(project.folder, project.at(path))
@@ -107,7 +116,7 @@ export function startOnHost(project: Project, survey: Surveyed, through?: string
   }
   const exported = (name: string, path: string | undefined): string[] =>
     path === undefined ? [] : [`export ${name}=${here(path)}`]
-  // A new terminal lacks what only this shell has.
+  // Variables that are set only in this shell must be exported again in a new terminal.
   const ofShell = (name: string): string | undefined =>
     (inEnvFiles(project, name) === undefined && project.env.get(name)) || undefined
   const home = ownHome(project)
@@ -115,7 +124,7 @@ export function startOnHost(project: Project, survey: Surveyed, through?: string
   const cfg = files.find((file) => kind === 'cfg' && posix.dirname(file) !== home)
   const dags = folderOf(project, 'dags', survey.facts.dags.files)
   const needsDags = kind !== 'cfg' && existsSync(dags) && variableOf(project, DAGS_FOLDER) === undefined
-  // `airflow standalone` came with 2.2.
+  // `airflow standalone` was added in Airflow 2.2.
   const isOld = /^2\.[01](?!\d)/.test(survey.installed?.airflow ?? survey.early.hub.airflow.version)
   const airflow = `airflow ${isOld ? 'scheduler' : 'standalone'}`
   return [
@@ -123,11 +132,14 @@ export function startOnHost(project: Project, survey: Surveyed, through?: string
     ...exported('AIRFLOW_HOME', home ?? ofShell('AIRFLOW_HOME')),
     ...exported('AIRFLOW_CONFIG', cfg),
     ...exported(DAGS_FOLDER, needsDags ? dags : ofShell(DAGS_FOLDER)),
-    through === undefined ? `${airflow}  # or restart it, if it runs` : `${through} -- ${airflow}`,
+    through === undefined ? `${airflow}  # or restart it, if it is already running` : `${through} -- ${airflow}`,
   ]
 }
 
-/** Neither Airflow nor `plenum run` reads an env file, and some values stay there. The first file wins. */
+/**
+ * Returns commands that load the env files. Some values remain in those files, and neither Airflow nor `plenum run`
+ * reads them. The first file takes precedence.
+ */
 function loadEnvFiles(project: Project): string[] {
   const files = project.settings.filter((path) => formatOf(path) === 'env').reverse()
   return files.flatMap((path) => {
@@ -135,6 +147,6 @@ function loadEnvFiles(project: Project): string[] {
     if (settingsInText(path, text).length === 0) return []
     return isShellSafe(text)
       ? `set -a; . ${shellQuote(`./${path}`)}; set +a`
-      : `# load ${path} as you did before: Airflow does not read it, and a shell would misread it`
+      : `# load ${path} as you did before: Airflow does not read it, and it is not safe to source in a shell`
   })
 }

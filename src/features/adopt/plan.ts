@@ -1,8 +1,8 @@
 /**
  * Plans all steps of `plenum adopt` in memory: the entries for Vault, and the draft of every file.
  *
- * Invariant: in each of Airflow's services, each lookup has the same result before and after. A plan that breaks this is
- * made again without the values in question, and if that is not enough, without the wiring.
+ * Invariant: every lookup in every Airflow service has the same result before and after. If a plan violates this, it is
+ * retried without the affected values and, if that is not enough, without connecting Airflow to Vault.
  */
 import { acceptedEntries } from './model/accepted.ts'
 import { type Held, movableOf } from './model/movable.ts'
@@ -38,27 +38,27 @@ export interface Planned extends Pick<ChosenEntries, 'edits' | 'moved'> {
   readonly survey: Survey
   readonly project: Project
   readonly opened: OpenedImport
-  /** With the new entries. */
+  /** The hub, including the new entries. */
   readonly hub: OpenHub
-  /** plenum.yaml and the files of its projects, absolute. */
+  /** The absolute paths of plenum.yaml and its project files. */
   readonly hubFiles: readonly string[]
   readonly connection: Connection | undefined
-  /** Why Airflow was not connected to Vault, if that was tried. */
+  /** Why Airflow could not be connected to Vault, if that was attempted. */
   readonly refusal: NotEditable | undefined
   readonly unready: Unready | undefined
-  /** The ids that still need `plenum apply`. Only for a chart: other projects run `plenum up` next. */
+  /** The IDs that still need `plenum apply`. Set only for charts, because other projects run `plenum up` next. */
   readonly unapplied: readonly string[]
   readonly before: readonly Process[]
   readonly after: readonly Process[]
-  /** The number of lookups that were compared, each in every service. */
+  /** The number of lookups that were compared. Each was checked in every service. */
   readonly compared: number
   readonly held: readonly Held[]
-  /** What is in Vault, and stays in a file too. */
+  /** The IDs of entries that are in Vault but also remain in a file. */
   readonly copies: readonly string[]
   readonly undefinedIds: readonly Undefined[]
 }
 
-/** What earlier attempts have shown to be unsafe. */
+/** The changes that earlier planning attempts found to be unsafe. */
 interface Limits {
   readonly kept: readonly LookupChange[]
   readonly refusal: NotEditable | undefined
@@ -69,7 +69,7 @@ export async function planAdoption(survey: Survey, options: PlanOptions): Promis
   for (;;) {
     const { planned, changes } = await attempt(survey, options, limits)
     const [change] = changes
-    // The safe edits are a part of the wiring, so they are dropped with it.
+    // If Airflow cannot be connected to Vault, plan again so that the safe edits made for that step are dropped too.
     if (planned.refusal !== limits.refusal) {
       limits = { kept: [], refusal: planned.refusal }
       continue
@@ -79,7 +79,7 @@ export async function planAdoption(survey: Survey, options: PlanOptions): Promis
     const fresh = changes.filter((one) => !known.has(caselessKey(one)))
     if (fresh.length > 0) limits = { ...limits, kept: [...limits.kept, ...fresh] }
     else if (limits.refusal === undefined) limits = { kept: [], refusal: refusalFor(change, survey) }
-    else throw new Error(`a lookup changes although nothing is wired: ${change.text}`)
+    else throw new Error(`a lookup would change even though Airflow is not being connected to Vault: ${change.text}`)
   }
 }
 
@@ -100,12 +100,12 @@ async function attempt(
   const { code, stores } = survey
   const project = survey.open()
   const { draft } = project
-  // No file shows that `plenum run` gives Airflow what Vault has already.
+  // With `plenum run`, Airflow may already be reading the values in Vault even though no file shows it.
   const isRun = project.deployment.kind === 'elsewhere' && limits.refusal === undefined && !skip.includes('wiring')
   const before = processesOf(project, {
     ...stores,
     isWired: stores.isWired || (isRun && stores.vault.size > 0),
-    // With --overwrite the files are right, and what Vault has does not count.
+    // With --overwrite, the files are authoritative and the values in Vault are ignored.
     vault: options.overwrite === true ? new Map() : stores.vault,
   })
   const wasWired = before.every(({ readsHub }) => readsHub)
@@ -113,15 +113,15 @@ async function attempt(
   const takesValues = !skip.includes('secrets')
   const { movable, held } = choose(survey, before, containers, limits)
   for (const { where, pattern } of acceptedEntries(survey.examination.silenced, project.settings))
-    draft.remarks.push({ where, text: `${pattern} stays: a comment accepts it` })
+    draft.remarks.push({ where, text: `${pattern} was not moved because a comment suppresses its finding` })
 
   const recovered = takesValues ? await recoverInClone(survey, project, before) : NOTHING_RECOVERED
   const { release } = survey
   const wires = !skip.includes('wiring') && options.wired !== true
-  // A chart is wired last. If that is refused, the next attempt knows.
+  // A chart is connected to Vault last. If that fails, the next attempt receives the error in `limits`.
   const wiresChart = wires && release !== undefined && limits.refusal === undefined
   const first = wires && !wiresChart ? await draftWiring(project, survey, options, limits.refusal) : NOT_WIRED
-  // The settings that a release inherits may be those of another environment.
+  // A release's existing Vault settings do not count here, because they may be inherited from another environment.
   const isWired = first.connection !== undefined || wiresChart || (wasWired && (release === undefined || !wires))
   const moves = isWired && takesValues && survey.unseen.length === 0
   const chosen = await chooseEntries(survey, {
@@ -134,14 +134,15 @@ async function attempt(
     moves,
     without: recovered.moved,
     processes: before,
-    // git-sync would deliver edited DAGs before the release reads Vault.
+    // Do not edit code for a chart, because git-sync would deploy the edited DAGs before the release is connected to
+    // Vault.
     editsCode: !skip.includes('code') && release === undefined,
   })
   const { edits, moved } = chosen
   project.takeCode(code, edits)
   for (const { path, line, why } of edits.left)
     draft.remarks.push({ where: `${path}:${line}`, text: why, isDetail: true })
-  // Once a project is adopted, what else one person's `.env` has is not declared for all.
+  // Once a project is adopted, extra variables in one user's `.env` are not added to the shared plenum.yaml.
   const known = wasWired ? survey.hub.current?.hub.entries.map(({ id }) => id) : undefined
   const own = chosen.selection.entries.filter(({ kind, id }) => kind !== 'secret' || (known?.includes(id) ?? true))
   const distinct = [...new Map([...recovered.entries, ...own].map((one) => [`${one.kind}:${one.id}`, one])).values()]
@@ -156,7 +157,7 @@ async function attempt(
     dags: () => [],
   }
 
-  // What plenum.yaml gives a value goes to Vault with the next `plenum up`.
+  // Values defined in plenum.yaml are written to Vault by the next `plenum up`.
   const toApply = survey.early.hub.entries.flatMap((one) => (one.external ? [] : { ...one, data: UNKNOWN }))
   const vault = new Map([...storeOf(toApply), ...stores.vault, ...storeOf(entries)])
   const storesAfter = { ...stores, vault, isWired: stores.isWired || (isWired && !project.hasContainers) }
@@ -193,13 +194,13 @@ async function attempt(
     undefinedIds: missing,
     hub: declared.hub,
     hubFiles: [project.at(HUB_FILE), ...declared.changed.map(({ file }) => file)],
-    // The declarations are written with the other files, so that they are undone with them.
+    // The declarations are written together with the other files, so that an undo reverts them too.
     opened: { ...opened, hub: { ...opened.hub, declaring: () => ({ ...declared, changed: [] }) } },
   }
   return { planned, changes }
 }
 
-/** `known` is the refusal of an earlier attempt. */
+/** Drafts the safe edits and connects Airflow to Vault. `known` is the error from an earlier attempt, if any. */
 async function draftWiring(
   project: Project,
   survey: Survey,
@@ -211,7 +212,7 @@ async function draftWiring(
     return { connection: undefined, refusal: known }
   }
   const { examination, facts, code, hub, early } = survey
-  // The files of other deployments are left alone.
+  // Do not edit the files of other deployments.
   const own = new Set([...project.settings, project.requirements, ...facts.dags.files])
   draftSafeEdits(
     project,
@@ -244,7 +245,7 @@ interface Declaring extends PlanOptions {
   readonly wires: boolean
 }
 
-/** Drafts plenum.yaml. The projects of missing ids are declared too, because `plenum add` needs them. */
+/** Drafts plenum.yaml. Also declares the projects of missing IDs, because `plenum add` needs them. */
 function declare(project: Project, { hub, teams, release }: Survey, options: Declaring): Declared {
   const { connection, entries, missing, provider } = options
   const projects = [...new Set([...teams.named, ...missing.map((one) => one.project)])]
@@ -257,7 +258,7 @@ function declare(project: Project, { hub, teams, release }: Survey, options: Dec
   const text = provider === undefined ? wired : setValue(wired, ['airflow', 'provider'], provider)
   project.draft.write(HUB_FILE, text)
   if (release !== undefined) return { ...declared, text, hub: declared.reopen(text) }
-  // A wrong address or version has to show before it is written.
+  // Parse the new text, so that an invalid address or version is reported before the file is written.
   if ((options.listen ?? provider) !== undefined) openHubText(hub.found, text, options, silent, 'unchecked')
   return declared
 }
@@ -284,7 +285,7 @@ function choose(
     if (first === undefined) continue
     const why =
       kind === 'environment'
-        ? ({ reason: 'environment', text: 'code reads it from the environment' } as const)
+        ? ({ reason: 'environment', text: 'code reads it directly from the environment' } as const)
         : ({ reason: 'differs', text } as const)
     held.push({ kind, id, where: first.origin.where, ...why })
   }

@@ -1,4 +1,4 @@
-/** A project's folder as adopt and `doctor --fix` see it: its files, a draft of their edits, and what git knows of them. */
+/** A project folder as used by adopt and `doctor --fix`: its files, their draft edits, and their git status. */
 import { existsSync, lstatSync, realpathSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { astroBase } from './model/astro.ts'
@@ -23,10 +23,10 @@ import { isInside } from '../../base/system/programs.ts'
 import { git } from '../../base/system/git.ts'
 import { envSourceOf, type ProcessEnvSource } from '../../core/runtime/process-env.ts'
 
-/** In the undo record, the name of the hunk of a file that was not there. */
+/** The hunk name that marks a newly created file in the undo record. */
 export const NEW_FILE = 'the new file'
 
-/** Python, and the folders in which Airflow looks for it. */
+/** Matches Python files and the folders from which Airflow loads Python code. */
 const CODE = /\.py$|\b(?:dags|plugins|include)(?:\/[^.]*)?$/
 
 export class Project {
@@ -34,19 +34,19 @@ export class Project {
   readonly deployment: Deployment
   readonly env: ProcessEnvSource
   readonly draft: Draft
-  /** The files that may hold Airflow's settings. */
+  /** The files that may contain Airflow's settings. */
   readonly settings: readonly string[]
   readonly requirements: string | undefined
-  /** What Plenum adds to a chart's values. Its lines hold no secret, so the diff shows them. */
+  /** The text that Plenum adds to a chart's values. It contains no secrets, so the diff shows its lines unredacted. */
   ownText: string | undefined
   readonly #airflowVersion: string
-  /** Each file is read once, and is only replaced while it still has these bytes. */
+  /** The original contents of each file. A file is read once, and is overwritten only if it still has these bytes. */
   readonly #bytes = new Map<string, Buffer | undefined>()
-  /** By real path, the path by which a file was first asked for. */
+  /** Maps each file's real path to the path by which it was first requested. */
   readonly #paths = new Map<string, string>()
   readonly #names: string[] = []
 
-  /** `airflowVersion` decides which services a project of the Astro CLI has. */
+  /** `airflowVersion` determines which services an Astro CLI project has. */
   constructor(path: string, deployment: Deployment, options: EnvironmentOptions, airflowVersion = '3') {
     this.folder = resolve(path)
     this.deployment = deployment
@@ -76,17 +76,19 @@ export class Project {
     this.requirements = deployment.kind === 'astro' ? lists[0] : lists.find((file) => existsSync(this.at(file)))
   }
 
-  /** Whether docker compose starts its Airflow, directly or through the Astro CLI. */
+  /** Whether Airflow is started by docker compose, directly or through the Astro CLI. */
   get hasContainers(): boolean {
     return this.deployment.kind === 'compose' || this.deployment.kind === 'astro'
   }
 
-  /** Absolute, as far as they exist. */
+  /** Returns the absolute paths of the compose files that exist. */
   composeFiles(): string[] | undefined {
     return this.hasContainers ? this.deployment.files.map((file) => this.at(file)).filter(existsSync) : undefined
   }
 
-  /** The compose services, as the draft has them. `instead` replaces files, by absolute path. */
+  /**
+   * Returns the compose services as the draft defines them. `instead` overrides file contents, keyed by absolute path.
+   */
   containers(instead: ReadonlyMap<string, TextFile> = new Map()): readonly Container[] {
     if (!this.hasContainers) return []
     const { kind, home } = this.deployment
@@ -101,7 +103,7 @@ export class Project {
     return readContainers([base, ...own], { env, files: withoutDotenv })
   }
 
-  /** Without those that switch the secrets backend off for themselves, as one that runs tests does. */
+  /** Returns Airflow's services, except those that disable the secrets backend, such as a test runner. */
   airflow(): Container[] {
     const all = this.containers().filter(({ isAirflow }) => isAirflow)
     const isOff = ({ environment }: Container): boolean => environment.get('AIRFLOW__SECRETS__BACKEND')?.reveal() === ''
@@ -116,7 +118,10 @@ export class Project {
     return relative(this.folder, file)
   }
 
-  /** All text files but settings, documents and data, as they are on the disk. `unseen` is code that was not read. */
+  /**
+   * Returns the on-disk contents of all text files except settings, documentation and data. `unseen` lists code that
+   * was not read.
+   */
   code(): { code: CodeFile[]; unseen: string[] } {
     const files = projectFiles(this.folder, this.env.all())
     const code = files.paths.flatMap((path) => {
@@ -134,13 +139,13 @@ export class Project {
     return { code, unseen: [...new Set([...[...files.unread.keys()].filter((path) => CODE.test(path)), ...outside])] }
   }
 
-  /** Takes the edits that were made of `code` into the draft. */
+  /** Applies the edits of `code` to the draft. */
   takeCode(code: readonly CodeFile[], { files, made, needs }: CodeEdits): void {
     const before = new Map(code.map(({ path, text }) => [path, text]))
     for (const { path, text } of files) {
       this.draft.attempt(path, () => {
         if (![before.get(path), text].includes(this.draft.read(path)))
-          throw new NotEditable('it has changed since it was read')
+          throw new NotEditable('the file changed after it was read')
         this.draft.write(path, text)
       })
     }
@@ -155,7 +160,7 @@ export class Project {
     )
   }
 
-  /** A file of the draft, in the encoding that it has on the disk. */
+  /** Returns a file's drafted contents in the file's on-disk encoding. */
   drafted(path: string): Buffer {
     const bytes = this.#bytesOf(path) ?? Buffer.alloc(0)
     return this.draft.isChanged(path) ? encodeLike({ bytes }, this.draft.read(path)) : bytes
@@ -186,18 +191,23 @@ export class Project {
     })
   }
 
-  /** Files that git does not track do not count. With `needsGit`, a folder outside of git is refused too. */
+  /**
+   * Requires a clean git working tree, ignoring untracked files. If `needsGit` is true, also rejects a folder that is
+   * not in a git repository.
+   */
   requireClean(needsGit: boolean): void {
-    // An adopt that failed may have added its line to .dockerignore, which must not block the next attempt.
+    // Ignore .dockerignore, because a failed adopt may have added a line to it and that must not block the next
+    // attempt.
     const args = ['--porcelain', '-uno', '--', '.', ':!*.dockerignore']
     const statusOf = (cwd: string) => git('status', args, { cwd, env: this.env.all() }).stdout
     const own = statusOf(this.folder)
-    // An edited file may be in a submodule, which git enters only when it runs there.
+    // Also run git in the folder of each edited file, because it may be in a submodule that git checks only from
+    // inside.
     const edited = new Set(this.draft.changed().map((path) => dirname(this.at(path))))
     const below = [...edited].filter((folder) => folder !== this.folder && existsSync(folder))
     const isClean = own?.length === 0 && below.every((folder) => statusOf(folder)?.length === 0)
     if (own === undefined ? !needsGit && !existsSync(this.at('.git')) : isClean) return
-    const why = own === undefined ? 'is in no repository that git can read' : 'has changes that are not committed'
+    const why = own === undefined ? 'is not in a readable git repository' : 'has uncommitted changes'
     throw new CommandError('adopt-tree-dirty', `${this.folder} ${why}`, { status: 2 })
   }
 
@@ -218,25 +228,33 @@ export class Project {
     if (bytes === undefined && lstatSync(this.at(path), { throwIfNoEntry: false }) === undefined) return undefined
     if (bytes === undefined) throw new NotEditable(`${path} cannot be read`)
     if (!isInside(realpathSync(this.folder), realpathSync(this.at(path))))
-      throw new NotEditable(`${path} lies outside of the project`)
+      throw new NotEditable(`${path} is outside the project`)
     const { text, badLines } = decodeText({ bytes })
-    if (badLines.length > 0) throw new NotEditable(`line ${badLines[0]} of ${path} is not UTF-8`)
+    if (badLines.length > 0) throw new NotEditable(`line ${badLines[0]} of ${path} is not valid UTF-8`)
     return text
   }
 }
 
-/** The edits belong together, so none is made if one file has changed. New files begin empty. @throws {CommandError} */
+/**
+ * Checks that no file has changed since it was read, because the edits depend on each other. Then creates the new files
+ * as empty files.
+ * @throws {CommandError}
+ */
 export function prepareFiles(edits: readonly FileEdit[]): void {
   for (const { path, before } of edits) {
     if (!before.reveal().equals(filesNamed(new Map()).read(path)?.bytes ?? Buffer.alloc(0)))
-      throw new CommandError('finish-file-changed', `${shown(path)} was edited meanwhile, and no file was changed`, {
-        hint: 'run it again',
-      })
+      throw new CommandError(
+        'finish-file-changed',
+        `${shown(path)} was modified while the command was running, so no files were changed`,
+        {
+          hint: 'run the command again',
+        },
+      )
   }
   for (const { path } of edits) if (!existsSync(path)) writePublicFile(path, '', path.endsWith('.env') ? 0o600 : 0o666)
 }
 
-/** Writes edits that get no undo record, or get theirs later. @throws {CommandError} */
+/** Writes edits without creating an undo record. The caller may record them later. @throws {CommandError} */
 export function writeFiles(edits: readonly FileEdit[]): void {
   prepareFiles(edits)
   for (const { path, after } of edits) writePublicFile(path, after.reveal())

@@ -1,4 +1,7 @@
-/** Drafts the edits for doctor's findings that need no Vault, unless one would change the result of a lookup. */
+/**
+ * Drafts the fixes for `plenum doctor` findings that do not need Vault. Skips any fix that would change a lookup's
+ * result.
+ */
 import { randomBytes } from 'node:crypto'
 import { applyFixes } from './model/fixes.ts'
 import { type LookupChange, lookupChanges, readingCode, withoutComments } from '../../sources/clean-up/index.ts'
@@ -11,14 +14,14 @@ import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import { isInside } from '../../base/system/programs.ts'
 
-/** What compose says in a clone whose `.env` lacks a value that adopt has put there. */
+/** The error message that compose prints in a clone whose `.env` is missing a value that adopt stored in that file. */
 export const WHEN_UNSET = 'run plenum adopt'
 
 export interface SafeEditOptions {
   readonly airflow: string | undefined
   readonly code: readonly CodeFile[]
   readonly uses: readonly Use[]
-  /** Whether the command may make this change. */
+  /** Whether the calling command permits this change to a lookup's result. */
   readonly allows: (change: LookupChange) => boolean
   readonly whenUnset: string
 }
@@ -62,7 +65,7 @@ export function draftSafeEdits(project: Project, findings: readonly DoctorFindin
   })
 }
 
-/** 32 random bytes, in the form of a Fernet key. */
+/** Generates a key from 32 random bytes, in Fernet key format. */
 export function newKey(): string {
   return `${randomBytes(32).toString('base64url')}=`
 }

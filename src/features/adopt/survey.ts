@@ -1,4 +1,4 @@
-/** Reads everything that an adoption is planned from: the code, the sources, Airflow's database and the hub's Vault. */
+/** Reads everything needed to plan an adoption: the code, the sources, Airflow's database and the hub's Vault. */
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { acceptedEntries } from './model/accepted.ts'
@@ -47,45 +47,45 @@ export interface SurveyOptions
       ImportOptions,
       'environment' | 'processEnv' | 'consent' | 'except' | 'prefer' | 'airflowVersion' | 'provider'
     > {
-  /** The compose files that start Airflow, or a chart's values files, in the order of `-f`. Default: they are searched for. */
+  /** The compose files or chart values files that start Airflow, in `-f` order. Default: detected automatically. */
   readonly file?: readonly string[] | undefined
   readonly skip?: readonly AdoptStep[] | undefined
-  /** Airflow reads this hub's Vault already, by settings that adopt need not touch. */
+  /** Whether Airflow already uses this hub's Vault, so that adopt does not need to change its settings. */
   readonly wired?: boolean | undefined
   readonly observer: Observer
 }
 
 export interface Survey {
-  /** A project with a new draft. */
+  /** Opens the project with a fresh draft. */
   readonly open: () => Project
   readonly examination: Examination
   readonly facts: Facts
-  /** The Airflow on PATH or in the active virtualenv, unless the project has its own in containers. */
+  /** The Airflow on PATH or in the active virtualenv. Undefined if the project runs Airflow in containers. */
   readonly installed: FoundAirflow | undefined
   readonly code: readonly CodeFile[]
-  /** Code that Airflow gets, and Plenum could not read. */
+  /** Code that Airflow loads but Plenum could not read. */
   readonly unseen: readonly string[]
   readonly sources: ReadSources
   readonly database: Database
-  /** Those of the files, and that of the database. */
+  /** The values read from the files and from the database. */
   readonly readings: readonly Reading[]
   readonly importOptions: ImportOptions
   readonly hub: ImportHub
-  /** The hub before anything is declared. */
+  /** The hub before adopt declares any entries. */
   readonly early: OpenHub
-  /** What Airflow's lookups find today. */
+  /** The stores that Airflow's lookups currently read from. */
   readonly stores: Stores
-  /** The external entries of plenum.yaml that have no value in this Vault, as in a fresh clone. */
+  /** The external entries in plenum.yaml that have no value in this Vault, for example in a fresh clone. */
   readonly valueless: readonly DeclaredEntry[]
-  /** Those that had one, by `kind:id`. */
+  /** The entries whose value was deleted from Vault, as `kind:id`. */
   readonly deleted: ReadonlySet<string>
   readonly asked: SpellingRules['asked']
   readonly teams: Teams
-  /** Set if Helm deploys the Airflow. */
+  /** Set if Airflow is deployed with Helm. */
   readonly release: ReleaseFacts | undefined
 }
 
-/** Stands for a value that exists, and that Plenum has not read. It equals no other. */
+/** A placeholder for a value that exists but that Plenum has not read. It never equals a real value. */
 export const UNKNOWN: Sensitive<JsonObject> = sensitive({ unknown: true })
 
 export async function surveyProject(path: string, deployment: Deployment, options: SurveyOptions): Promise<Survey> {
@@ -94,8 +94,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const first = new Project(path, deployment, options)
   if (options.wired === true && !existsSync(first.at(HUB_FILE)))
     throw wrongCall(
-      `there is no ${HUB_FILE} yet, so Airflow cannot be reading its Vault`,
-      'run `plenum adopt --skip wiring`, give Airflow what `plenum airflow config` prints, and then use --wired',
+      `cannot use --wired: ${HUB_FILE} does not exist yet, so Airflow cannot already be using the hub's Vault`,
+      'run `plenum adopt --skip wiring`, apply the settings that `plenum airflow config` prints, then use --wired',
     )
   const isOnHost = ['cfg', 'elsewhere'].includes(deployment.kind) && !facts.hasAirflowImage
   const installed = isOnHost ? await findAirflow(first.folder, first.env.all(), signal) : undefined
@@ -114,7 +114,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
       'name:BAO_DEV_*',
       ...(isChart ? ['name:*'] : []),
     ],
-    // A repository for Composer or MWAA has DAGs alone.
+    // A Composer or MWAA repository may contain only DAGs.
     mayBeEmpty: true,
     composeFiles: first.composeFiles()?.map((file) => relative(first.at(deployment.home), file)),
     withoutDatabase: true,
@@ -127,7 +127,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
     isInstalled: installed !== undefined,
   })
   const exports = database.state === 'exported' ? EXPORTS.map((file) => join(path, file)) : []
-  // An `.env` beside a chart has the values of somebody's laptop.
+  // For a chart, read only the values files. An `.env` next to them contains a developer's local values.
   const given = (isChart ? deployment.files : [deployment.home]).map((one) => join(path, one))
   const sources = await readLocalSources(isChart ? 'helm' : 'folder', given, { ...asGiven, exports }, signal)
   const rows = database.state === 'read' ? [database.reading] : []
@@ -161,7 +161,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
     ],
   })
   if (options.teams !== undefined && teams.rules.projects.length < 2)
-    throw wrongCall('--teams needs two teams or more', "put each team's DAGs into dags/TEAM, or leave out --teams")
+    throw wrongCall('--teams requires at least two teams', "put each team's DAGs in dags/TEAM, or omit --teams")
   return {
     open,
     examination,
@@ -187,7 +187,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
         target.kind === 'remote'
           ? { address: target.airflowAddress ?? target.address, vault: early.hub.vault }
           : undefined,
-      // Once such an entry was imported, the old backend is taken to have the same value.
+      // If an entry has already been imported, assume that the old backend has the same value.
       otherBackend: new Map(
         seededIds(
           facts,
@@ -203,7 +203,10 @@ export async function surveyProject(path: string, deployment: Deployment, option
 
 const WRITES_VAULT = /\/v1\/\S*data\/|\b(?:vault|bao) +(?:kv +put|write)\b|create_or_update_secret/
 
-/** By `kind:id`, what scripts write to a Vault. Where doctor cannot follow a script, any id in it may be meant. */
+/**
+ * Returns the entries that scripts write to a Vault, as `kind:id`. Includes every known ID that such a script mentions,
+ * because doctor cannot analyse every script.
+ */
 function seededIds(
   { definitions }: Facts,
   known: readonly { readonly kind: string; readonly id: string }[],
@@ -215,15 +218,16 @@ function seededIds(
 }
 
 /**
- * Exports and airflow_settings.yaml are made to be loaded into the database, so they stand for it. The later one wins:
- * an export that was made for adopt, and then the rows themselves.
+ * Returns the entries assumed to be in Airflow's database. Exports and airflow_settings.yaml count, because they are
+ * meant to be loaded into it. Later items take precedence: an export made for adopt overrides them, and actual rows
+ * override everything.
  */
 function inDatabase(files: readonly Reading[], rows: readonly Reading[]): FoundEntry[] {
   const found = files.flatMap((one) => (one.source === 'env-file' || one.source === 'compose' ? [] : one.found))
   return [...found, ...found.filter(isFreshExport), ...rows.flatMap((one) => one.found)]
 }
 
-/** The values of the declared entries. */
+/** Reads the values of the declared entries from Vault. */
 async function readStored(
   hub: OpenHub | undefined,
   { observer, signal }: SurveyOptions,
@@ -247,7 +251,7 @@ async function readStored(
   return { vault: storeOf(read.flat()), deleted }
 }
 
-/** Undefined if there is no mount yet. */
+/** Reads an entry, or returns undefined if the mount does not exist yet. */
 export async function readEntryOrNothing(
   client: VaultClient,
   mount: string,
@@ -262,11 +266,14 @@ export async function readEntryOrNothing(
   }
 }
 
-/** In such a project VAULT_ADDR mostly names the dev server, which would take the secrets and the undo record with it. */
+/**
+ * Rejects VAULT_ADDR if plenum.yaml uses the embedded server. The variable usually points to a dev server, which would
+ * lose the secrets and the undo record when it stops.
+ */
 export function requireOwnVault({ target, env }: OpenHub): void {
   if (target.kind === 'remote' || (env.get('VAULT_ADDR') ?? '') === '') return
   throw wrongCall(
-    'VAULT_ADDR is set, and plenum.yaml does not name that Vault',
-    'unset VAULT_ADDR, or add its Vault to the environments of plenum.yaml and choose it with -e',
+    'VAULT_ADDR is set, but this environment in plenum.yaml does not use that Vault',
+    'unset VAULT_ADDR, or add that Vault as an environment in plenum.yaml and select it with -e',
   )
 }

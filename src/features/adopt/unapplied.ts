@@ -1,11 +1,16 @@
-/** Finds what plenum.yaml declares and only `plenum apply` writes: its own values, and the copies of shared entries. */
+/**
+ * Finds declared values that only `plenum apply` writes: values defined in plenum.yaml, and copies of shared entries.
+ */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import type { ImportedEntry } from '../../sources/read/index.ts'
 import { readEntryOrNothing, type Survey, type SurveyOptions } from './survey.ts'
 
-/** The ids that a pod would not find. `imported` are written by this run, with their copies. */
+/**
+ * Returns the IDs that pods would not find in Vault. Excludes `imported`, because this run writes those entries and
+ * their copies.
+ */
 export async function unappliedIds(
   hub: OpenHub,
   { stores }: Survey,

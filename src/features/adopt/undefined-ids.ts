@@ -1,4 +1,6 @@
-/** Lists the connections and variables that the project needs, and for which no source that was read has a value. Pure. */
+/**
+ * Lists the connections and variables that the project needs but that have no value in any source that was read. Pure.
+ */
 import { type AirflowProcess, caselessKey, resultOf } from '../../sources/clean-up/index.ts'
 import { connectionTypeOf, objectOfName } from '../../sources/dags/index.ts'
 import { isSample } from '../doctor/index.ts'
@@ -11,11 +13,11 @@ export interface Undefined {
   readonly id: string
   readonly project: string
   readonly connType: string | undefined
-  /** Whether DAG code fails without it. */
+  /** Whether DAG code fails without this entry. */
   readonly isNeeded: boolean
-  /** The script that creates it in Airflow's database. */
+  /** The script that creates the entry in Airflow's database, if any. */
   readonly script: string | undefined
-  /** Whether a file takes it from a variable that is not set here. */
+  /** Whether a file takes the value from an environment variable that is not set on this machine. */
   readonly isUnset: boolean
 }
 

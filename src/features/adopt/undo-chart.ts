@@ -1,4 +1,7 @@
-/** What an undo has to check before it changes a chart's values. Half of the wiring would be worse than all or none. Pure. */
+/**
+ * Checks to run before an undo changes a chart's values. Partly reverted Vault settings would be worse than no undo at
+ * all. Pure.
+ */
 import { POD_FILES } from '../../airflow/index.ts'
 import { BUILT_IN_OPTIONS, variableOfOption } from '../../core/kubernetes/chart.ts'
 import type { Unsettled } from '../../sources/clean-up/index.ts'
@@ -7,7 +10,7 @@ import type { UndoRecord } from '../../sources/clean-up/undo-record.ts'
 import { HUB_FILE } from '../../core/runtime/open-hub.ts'
 import { someOf } from './model/step.ts'
 
-/** The values files that cannot be put back whole. `records` are in the order of undoing. */
+/** Returns the values files that cannot be fully restored. `records` must be in the order in which they are undone. */
 export function conflictsInValues(records: readonly UndoRecord[], read: (path: string) => string): Unsettled[] {
   const all = records.flatMap(({ files, digests }) => files.map((file) => ({ file, digests })))
   const wired = all.flatMap(({ file }) =>
@@ -21,7 +24,7 @@ export function conflictsInValues(records: readonly UndoRecord[], read: (path: s
       if (result.left.length > 0)
         return {
           where: file.shown,
-          text: `edited since adopt (${places}), so no file was changed. git has its earlier versions`,
+          text: `this file was edited after the adoption (${places}), so no files were restored. Use git to recover an earlier version`,
         }
       text = result.text
     }
@@ -29,7 +32,7 @@ export function conflictsInValues(records: readonly UndoRecord[], read: (path: s
   })
 }
 
-/** The options for which pods would go back from Vault's value to that of the chart's Secret. */
+/** Returns the options that pods would read from the chart's Secret again, instead of from Vault, after the undo. */
 export function switchedOptions(records: readonly UndoRecord[]): string[] {
   const added = records.flatMap(({ files }) => files.flatMap(({ hunks }) => hunks.map(({ after }) => after))).join('')
   return BUILT_IN_OPTIONS.filter((option) => added.includes(`${variableOfOption(option)}: false`))

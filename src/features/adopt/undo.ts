@@ -1,4 +1,7 @@
-/** `plenum adopt --undo`: puts back every file that adopt changed in a folder, the newest run first. Vault keeps its values. */
+/**
+ * `plenum adopt --undo`: restores every file that adopt changed in a folder, newest run first. The values remain in
+ * Vault.
+ */
 import { existsSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import {
@@ -32,11 +35,14 @@ export interface UndoAdoptionOptions extends EnvironmentOptions, OperationOption
 export interface UndoneAdoption {
   readonly isApproved: boolean
   readonly files: readonly string[]
-  /** Places that were edited since. Their record stays, for another attempt. */
+  /** Locations that were edited after the adoption. Their undo record is kept so that the undo can be retried. */
   readonly left: readonly Unsettled[]
 }
 
-/** A record names its files by their whole path, so it is of no use to a copy of the project. */
+/**
+ * Returns the label for a folder's undo records. Records use absolute file paths, so they do not apply to a copy of the
+ * project.
+ */
 export function recordLabel(folder: string): string {
   return `adopt ${resolve(folder)}`
 }
@@ -50,13 +56,16 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       'finish-undo-unknown',
       `${resolve(path)} has no ${HUB_FILE}, so there is no adoption to undo`,
       {
-        hint: 'run it in the folder that `plenum adopt` had',
+        hint: 'run this command in the folder where you ran `plenum adopt`',
       },
     )
   const hub = openHub({ ...options, hub: path }, observer, 'unchecked')
   requireOwnVault(hub)
   if (hub.target.kind === 'embedded' && (await findRunning(hub.run)) !== undefined)
-    throw wrongCall(`the embedded server runs, and may lose its ${HUB_FILE}`, 'stop it first: `plenum down`')
+    throw wrongCall(
+      `the embedded server is running, and the undo may delete its ${HUB_FILE}`,
+      'stop it first with `plenum down`',
+    )
   return withVault({
     hub,
     port: 0,
@@ -69,7 +78,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
         .sort((a, b) => b.createdAt - a.createdAt)
       if (records.length === 0)
         throw new FinishError('finish-undo-unknown', `Vault has no record of an adoption in ${resolve(path)}`, {
-          hint: 'run it in the folder, and with the environment, that `plenum adopt` had',
+          hint: 'run this command in the same folder and with the same environment as `plenum adopt`',
         })
       const files = [...new Set(records.flatMap((one) => one.files))].sort()
       const since = Math.min(...records.map(({ createdAt }) => createdAt))
@@ -77,8 +86,8 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       if (all.some(({ rows, state, createdAt }) => rows > 0 && state !== 'undone' && createdAt > since))
         warn(
           observer,
-          "rows of Airflow's database were cleaned up since adopt, and this does not put them back",
-          'first repeat that `plenum import` with --undo in place of --finish, while plenum.yaml exists',
+          "rows in Airflow's database were cleaned up after the adoption, and this undo does not restore them",
+          'to restore them, first rerun the same `plenum import` with --undo instead of --finish, while plenum.yaml still exists',
         )
       const contents = await Promise.all(
         records.map(async ({ id }) => (await readUndo(ports.store, id, signal)).record),
@@ -90,8 +99,8 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       for (const option of switchedOptions(contents))
         warn(
           observer,
-          `after the undo, pods take ${option} from the chart's Secret again`,
-          "if Vault's value has changed since adopt, put it into that Secret before you upgrade: another Fernet key cannot read the database's rows",
+          `after the undo, pods will read ${option} from the chart's Secret again`,
+          "if the value in Vault changed after the adoption, copy it to that Secret before you upgrade; a different Fernet key cannot decrypt the database's rows",
         )
       if (!(await approve(files))) return { isApproved: false, files, left: [] }
       for (const { id } of records) {
@@ -115,7 +124,7 @@ async function undoRecord(
   const made = record.files.filter(({ hunks }) => hunks.some(({ names }) => names.includes(NEW_FILE)))
   const hub = made.find(({ shown }) => shown === HUB_FILE)
   if (hub !== undefined && record.digests.of(ports.files.read(hub.path).toString('latin1')) !== hub.after) {
-    warn(observer, `${HUB_FILE} stays, because it was edited since`)
+    warn(observer, `${HUB_FILE} was not removed because it was edited after the adoption`)
     return []
   }
   keepNewKey(
@@ -128,14 +137,14 @@ async function undoRecord(
   return left
 }
 
-/** A Fernet key that adopt made is nowhere else, and Airflow may have encrypted rows with it since. */
+/** Saves a Fernet key that adopt generated. It has no other copy, and Airflow may have encrypted rows with it. */
 function keepNewKey(hunks: readonly Pick<Hunk, 'before' | 'after'>[], file: string, observer: Observer): void {
   const key = /AIRFLOW__CORE__FERNET_KEY *= *["']?([\w-]{43}=)/.exec(hunks.map(({ after }) => after).join(''))?.[1]
   if (key === undefined || hunks.some(({ before }) => before.includes(key))) return
   writePrivateFile(file, `${key}\n`)
   warn(
     observer,
-    `the Fernet key that adopt made is kept in ${shownPath(file)}`,
-    'if Airflow has saved connections or variables since, it needs that key as AIRFLOW__CORE__FERNET_KEY',
+    `saved the Fernet key that adopt generated to ${shownPath(file)}`,
+    'if Airflow has saved connections or variables since the adoption, set AIRFLOW__CORE__FERNET_KEY to this key',
   )
 }

@@ -1,7 +1,7 @@
 /**
- * Decides the last line of an adoption. A project is adopted if Airflow is connected to Vault, no lookup has changed, and
- * nothing is left that Plenum could have moved. What the user skipped, values that no file has, and defects that the
- * project had before are only listed. Pure.
+ * Decides the final result of an adoption. A project is adopted if Airflow is connected to Vault, no lookup has
+ * changed, and nothing remains that Plenum could have moved. Skipped steps, values that no file contains, and
+ * pre-existing defects are only listed as notes. Pure.
  */
 import { resolve } from 'node:path'
 import { withManagedSteps } from './model/managed.ts'
@@ -20,7 +20,7 @@ import { append } from '../../base/collections/groups.ts'
 
 export interface Verdict {
   readonly adopted: boolean
-  /** What keeps the project from being adopted. */
+  /** The remaining steps that block the adoption. */
   readonly left: readonly Step[]
   readonly notes: readonly Step[]
 }
@@ -38,7 +38,10 @@ export function verdictOf(planned: Planned, proof: AdoptionProof | undefined, op
   return { adopted: steps('left').length === 0, left: steps('left'), notes: steps('notes') }
 }
 
-/** Adds this run's choices to a command that repeats it, so that taking one step does not bring another back. */
+/**
+ * Returns a function that adds this run's options to suggested `plenum adopt` commands, so that resolving one step does
+ * not reintroduce another.
+ */
 function repeated(items: readonly Item[], options: PlanOptions): (command: string) => string {
   const { skip = [], except = [], file = [], wired } = options
   const flagsOf = (command: string): string[] =>
@@ -69,19 +72,19 @@ function* wiring(
   if (unready !== undefined) {
     const how =
       unready.script === undefined
-        ? 'Name another mount in plenum.yaml'
-        : "Have Vault's administrator run the script that adopt prints to stdout"
-    yield ['left', 'wiring', `${unready.text}. ${how}, and run adopt again`, AGAIN]
+        ? 'Specify a different auth mount in plenum.yaml'
+        : "Ask Vault's administrator to run the script that adopt prints to stdout"
+    yield ['left', 'wiring', `${unready.text}. ${how}, then run adopt again`, AGAIN]
   }
   const format = project.hasContainers ? ' compose' : project.deployment.kind === 'helm' ? ' helm' : ''
   const byHand = [`plenum airflow config${format}`, `${AGAIN} --wired`]
   if (refusal !== undefined && (project.deployment.kind === 'helm' || after.some(({ readsHub }) => !readsHub))) {
     const commands = refusal instanceof NotWirable ? refusal.commands : byHand
-    const how = refusal instanceof NotWirable ? '' : '. To give it the settings yourself'
+    const how = refusal instanceof NotWirable ? '' : '. To configure Airflow manually, run'
     yield [
       'left',
       'wiring',
-      `${project.deployment.kind === 'helm' ? 'The values were not changed' : 'Airflow does not read Vault yet, so all values stay in their files'}: ${refusal.message}${how}`,
+      `${project.deployment.kind === 'helm' ? 'The chart values were not changed' : 'Airflow is not connected to Vault yet, so all values remain in their files'}: ${refusal.message}${how}`,
       ...commands,
     ]
   }
@@ -90,25 +93,25 @@ function* wiring(
     yield [
       'left',
       'value',
-      `Pods would not find ${someOf(unapplied)} yet. Write them before the upgrade`,
+      `Pods would not find ${someOf(unapplied)} yet. Write these entries to Vault before you upgrade the release`,
       inEnvironment('plenum apply', hub),
     ]
   if (skip.length > 0) {
     const unwired =
-      after.some(({ readsHub }) => !readsHub) && refusal === undefined ? ' Airflow does not read Vault yet.' : ''
+      after.some(({ readsHub }) => !readsHub) && refusal === undefined ? ' Airflow is not connected to Vault yet.' : ''
     yield ['notes', 'skipped', `Skipped: ${skip.join(', ')}.${unwired}`]
   }
   if (connection !== undefined && project.deployment.kind === 'elsewhere')
     yield [
       'notes',
       'wiring',
-      'Airflow reads Vault only when `plenum run` starts it. Put `plenum run --` before each airflow command. An Airflow that is deployed elsewhere needs the settings of `plenum airflow config`',
+      'Airflow uses Vault only when it is started with `plenum run`. Prefix each airflow command with `plenum run --`. If Airflow is also deployed elsewhere, configure it with the settings from `plenum airflow config`',
     ]
   if (wired === true)
     yield [
       'notes',
       'skipped',
-      "With --wired, Airflow's settings were not checked. This checks that its provider can read Vault",
+      "Airflow's settings were not checked because of --wired. To check that its provider can read from Vault, run",
       ...(hub.target.kind === 'embedded' ? [inEnvironment('plenum up --detach', hub)] : []),
       inEnvironment('plenum verify --airflow PYTHON', hub),
     ]
@@ -119,7 +122,9 @@ function databaseFlags({ database: source }: Planned['survey']): string {
   return home === undefined ? '--dsn URL --fernet-key-file FILE' : `--airflow-home ${shellQuote(home)}`
 }
 
-/** An unread database matters if the code needs an id that no file has. */
+/**
+ * Reports on Airflow's database. An unread database blocks the adoption if the code needs an ID that no file defines.
+ */
 function* database(
   { survey, undefinedIds, opened, after, held, hub }: Planned,
   { skip = [] }: PlanOptions,
@@ -130,14 +135,14 @@ function* database(
     yield [
       'notes',
       'database',
-      `Airflow's database keeps its rows for ${someOf(rows.map(({ id }) => id))}. Vault hides them, so an edit in Airflow's UI has no effect. Airflow uses these old rows again whenever Vault has no answer: while the server is stopped, or after a remove or rename. Once Airflow reads Vault, remove them`,
+      `Airflow's database still contains rows for ${someOf(rows.map(({ id }) => id))}. Vault takes precedence, so editing them in Airflow's UI has no effect. Airflow falls back to these old rows whenever Vault returns no value: while the server is stopped, or after an entry is removed or renamed. Once Airflow is connected to Vault, remove the rows`,
       inEnvironment(`plenum import airflow-db ${databaseFlags(survey)} --finish remove`, hub),
     ]
   if (source.state === 'exported')
     yield [
       'notes',
       'database',
-      "Airflow's database was read from its export. What was made in the UI since needs a new one",
+      "Airflow's database was read from an export. Export it again to include anything created in the UI since then",
     ]
   if (source.state !== 'unread') return
   const ids = [
@@ -150,14 +155,14 @@ function* database(
     yield [
       'notes',
       'database',
-      `${text}. If you made connections or variables in the UI, export them while Airflow runs`,
+      `${text}. If you created connections or variables in the UI, export them while Airflow is running`,
       ...commands,
     ]
   else
     yield [
       'left',
       'database',
-      `${text}, and may have ${someOf(ids)}. Export them while Airflow runs. If it has none, as in a fresh clone, run only the last command`,
+      `${text}, and may contain ${someOf(ids)}. Export the database while Airflow is running. If it has no connections or variables, as in a fresh clone, run only the last command`,
       ...source.exports,
       `${AGAIN} --skip database`,
     ]
@@ -169,7 +174,7 @@ function* values(
 ): Generator<Item> {
   const { except = [], skip = [] } = options
   if (skip.includes('secrets')) return
-  if (except.length > 0) yield ['notes', 'skipped', `Left where they are, by --except: ${someOf(except)}`]
+  if (except.length > 0) yield ['notes', 'skipped', `Excluded by --except: ${someOf(except)}`]
   const wanted = held.filter(
     ({ kind, id }) => kind === 'environment' || isAsked([id, id.toUpperCase()], kind, { only: [], except }),
   )
@@ -179,10 +184,11 @@ function* values(
     yield [
       'left',
       'value',
-      `Not imported, because a lookup would change: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Give all services the same value and run adopt again, or accept that`,
+      `Not imported, because a lookup's result would change: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Use the same value in all services and run adopt again, or exclude these entries`,
       [AGAIN, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
     ]
-  // Nothing tells whether this Airflow was started with `plenum run` so far, and so which value it has used.
+  // There is no way to know whether Airflow has been started with `plenum run` so far, and therefore which value it has
+  // been using.
   const inFiles = new Set(survey.facts.definitions.filter(({ store }) => store === 'environment').map(caselessKey))
   const isRun = connection !== undefined && project.deployment.kind === 'elsewhere'
   const hidden = wanted.filter((one) => isRun && one.reason === 'in-vault' && inFiles.has(caselessKey(one)))
@@ -190,7 +196,7 @@ function* values(
     yield [
       'left',
       'value',
-      `Vault has another value for ${someOf(hidden.map(({ id, where }) => `${id} (${where})`))}, and \`plenum run\` gives Airflow that one. Delete the line, or replace Vault's value`,
+      `Vault has a different value for ${someOf(hidden.map(({ id, where }) => `${id} (${where})`))}, and with \`plenum run\` Airflow gets Vault's value. Delete the line from the file, or overwrite the value in Vault`,
       `${AGAIN} --overwrite`,
     ]
   const byText = new Map<string, Held[]>()
@@ -202,14 +208,14 @@ function* values(
     yield [
       'notes',
       'value',
-      `In Vault, and still in a file too: ${someOf(copies)}. This shows why`,
+      `In Vault, but also still in a file: ${someOf(copies)}. To see why, run`,
       'plenum adopt --dry-run',
     ]
   if (survey.unseen.length > 0)
     yield [
       'left',
       'source',
-      `All values stay in their files, because Plenum cannot read this code, which may need them: ${someOf(survey.unseen)}. Move it into the project, or accept that`,
+      `All values remain in their files, because code that Plenum cannot read may need them: ${someOf(survey.unseen)}. Move that code into the project, or skip importing secrets`,
       `${AGAIN} --skip secrets`,
     ]
   const filled = new Set(opened.selection.entries.map(caselessKey))
@@ -222,21 +228,21 @@ function* values(
     yield [
       'notes',
       'value',
-      `Not checked, because only the service may have them: ${ids}`,
+      `Not checked, because these entries may exist only in the Vault compose service: ${ids}`,
       `plenum verify -e ${environment}`,
     ]
   else
     yield [
       'left',
       'value',
-      `plenum.yaml declares ${ids}, and neither this Vault nor a file here has the value. If an .env from before the adoption or the history of a shallow clone has it, get that and run adopt again. Otherwise use \`plenum backup restore\` (docs/backup.md), or add them`,
+      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. If an .env from before the adoption has the values, restore it and run adopt again. In a shallow clone, fetch the full history and run adopt again. Otherwise use \`plenum backup restore\` (docs/backup.md), or add the values`,
       ...lacking.map(({ kind, id }) => inEnvironment(`plenum add ${kind} ${shellQuote(id)}`, { environment })),
     ]
 }
 
-/** Findings that say nothing about a connection or variable, or that another step covers. */
+/** Findings that are not about a connection or variable, or that another step covers. */
 const COVERED = new Set(['import-compose-variable', 'import-compose-file', 'import-setting-secret'])
-/** Airflow or docker compose refuses these too. */
+/** Errors that Airflow or docker compose would also reject, so they are reported as existing defects. */
 const DEFECTS = new Set(['import-bad-connection', 'import-bad-line', 'import-compose-shape', 'import-compose-extends'])
 
 function* sources({ opened, survey }: Planned, { skip = [] }: PlanOptions): Generator<Item> {
@@ -252,19 +258,27 @@ function* sources({ opened, survey }: Planned, { skip = [] }: PlanOptions): Gene
   for (const all of byCause.values()) {
     const [{ code, text, hint } = { code: '', text: '', hint: undefined }] = all
     const ids = all.flatMap(({ id }) => (id === undefined ? [] : (objectOfName(id)?.id ?? id)))
-    const said = `${someOf(all.map(({ where }) => where.replace(/(:\d+):1$/, '$1')))}: ${text}${hint === undefined ? '' : `; ${hint}`}`
-    if (DEFECTS.has(code)) yield ['notes', 'defect', said]
-    else yield ['left', 'source', said, [AGAIN, ...ids.map((id) => `--except ${shellQuote(id)}`)].join(' ')]
+    const message = `${someOf(all.map(({ where }) => where.replace(/(:\d+):1$/, '$1')))}: ${text}${hint === undefined ? '' : `; ${hint}`}`
+    if (DEFECTS.has(code)) yield ['notes', 'defect', message]
+    else yield ['left', 'source', message, [AGAIN, ...ids.map((id) => `--except ${shellQuote(id)}`)].join(' ')]
   }
 }
 
 function* defects({ survey, project }: Planned): Generator<Item> {
   for (const { code, at, where, text, hint } of survey.examination.findings)
     if (code === 'service-cannot-start' && project.deployment.files.includes(at?.file ?? ''))
-      yield ['notes', 'defect', `This stopped the project from starting before, too. ${where}: ${text}; ${hint}`]
+      yield [
+        'notes',
+        'defect',
+        `This problem already prevented the project from starting before the adoption. ${where}: ${text}; ${hint}`,
+      ]
   const lacking = project.containers().flatMap((one) => one.lacking)
   if (lacking.length > 0)
-    yield ['notes', 'defect', `docker compose refuses the project until .env has the variables for ${someOf(lacking)}`]
+    yield [
+      'notes',
+      'defect',
+      `docker compose will not start the project until .env defines the variables for ${someOf(lacking)}`,
+    ]
 }
 
 function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Planned): Generator<Item> {
@@ -290,28 +304,28 @@ function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Pl
     yield [
       'notes',
       'undefined',
-      'These files have connections or variables, and were not read. If one has the values that this Airflow uses',
+      'These files contain connections or variables but were not read. If one of them has the values that this Airflow uses, import it',
       ...files.map((file) => inEnvironment(`plenum import airflow-export ${shellQuote(file)}`, { environment })),
     ]
   const groups: readonly (readonly [string, (one: Undefined) => boolean])[] = [
     [
-      `The code needs these, and no file defines them. ${isRead ? 'Add them' : "Add those that Airflow's database does not have"} once Vault runs`,
+      `The code needs these entries, but no file defines them. ${isRead ? 'Add them' : "Add any that are not in Airflow's database"} once Vault is running`,
       ({ isUnset, script }) => !isUnset && script === undefined,
     ],
     [
-      'These come from variables that are not set here, so their lines stay. To keep them in Vault instead',
+      'These entries come from environment variables that are not set here, so their lines were not changed. To store them in Vault instead, run',
       ({ isUnset }) => isUnset,
     ],
     [
-      `These are written to Airflow's database by ${scripts}, and keep working there. To keep them in Vault instead`,
+      `These entries are written to Airflow's database by ${scripts} and will keep working. To store them in Vault instead, run`,
       ({ isUnset, script }) => !isUnset && script !== undefined && !isFile(script),
     ],
   ]
-  for (const [text, isMeant] of groups)
-    if (undefinedIds.some(isMeant)) yield ['notes', 'undefined', text, ...undefinedIds.filter(isMeant).map(add)]
+  for (const [text, matches] of groups)
+    if (undefinedIds.some(matches)) yield ['notes', 'undefined', text, ...undefinedIds.filter(matches).map(add)]
 }
 
-/** What the adoption means for the tests, and for other deployments of the same code. */
+/** Reports how the adoption affects the project's tests and other deployments of the same code. */
 function* sideEffects({ survey, edits, after, moved, opened, project }: Planned): Generator<Item> {
   if (!after.every(({ readsHub }) => readsHub)) return
   const tests = survey.code.filter(isTest)
@@ -320,7 +334,7 @@ function* sideEffects({ survey, edits, after, moved, opened, project }: Planned)
     yield [
       'notes',
       'tests',
-      `Tests set AIRFLOW_VAR_* or AIRFLOW_CONN_* (${someOf(mocking)}). With Airflow's settings they get Vault's real values instead. Switch the backend off for them`,
+      `Tests set AIRFLOW_VAR_* or AIRFLOW_CONN_* (${someOf(mocking)}). When run with Airflow's settings, they will get the real values from Vault instead. Disable the secrets backend for tests`,
       'AIRFLOW__SECRETS__BACKEND= pytest',
     ]
   const edited = edits.made.flatMap(({ name }) => (name !== undefined && moved.includes(name) ? name : []))
@@ -330,10 +344,14 @@ function* sideEffects({ survey, edits, after, moved, opened, project }: Planned)
     yield [
       'notes',
       'tests',
-      `Tests set variables that the code no longer reads (${someOf(setting)}). Give them ${ids} as AIRFLOW_VAR_* or AIRFLOW_CONN_*`,
+      `Tests set environment variables that the code no longer reads (${someOf(setting)}). Update the tests to set ${ids} as AIRFLOW_VAR_* or AIRFLOW_CONN_*`,
     ]
   if (edits.needs.length > 0)
-    yield ['notes', 'deployment', `The code now asks Airflow for ${ids}. Every other deployment of it needs these too`]
+    yield [
+      'notes',
+      'deployment',
+      `The code now looks up ${ids} through Airflow. Every other deployment of this code also needs these entries`,
+    ]
   const names = opened.selection.entries.flatMap(({ kind, origins }) =>
     origins.flatMap(({ place }) => (kind !== 'secret' && place.kind === 'lines' ? place.name : [])),
   )
@@ -350,29 +368,29 @@ function* sideEffects({ survey, edits, after, moved, opened, project }: Planned)
     yield [
       'notes',
       'deployment',
-      `Only the Airflow of ${someOf(project.deployment.files) || 'this machine'} was changed. These other deployments do not get what has moved to Vault: ${someOf(unchanged)}`,
+      `Only the Airflow deployment ${project.deployment.files.length > 0 ? `in ${someOf(project.deployment.files)}` : 'on this machine'} was changed. These other deployments will not get the values that moved to Vault: ${someOf(unchanged)}`,
     ]
 }
 
 function* proofItems(proof: AdoptionProof | undefined, { hub: { environment }, survey }: Planned): Generator<Item> {
   if (proof === undefined) return
-  // Its last step is that command already.
+  // For a chart, the next steps already end with `plenum verify --kubectl`, so it is not suggested again.
   const isChart = survey.release !== undefined
   const { isVerified, lacksValuesOnly, untriedRoles, dags, lostDags } = proof
   if (untriedRoles !== undefined)
     yield [
       'notes',
       'proof',
-      `The entries are in Vault, but Airflow's login was not tried: this machine has no token for ${someOf(untriedRoles)}. Check it once Airflow's service accounts exist`,
+      `The entries are in Vault, but Airflow's login was not tested, because this machine has no token for ${someOf(untriedRoles)}. Test the login once Airflow's service accounts exist`,
       ...(isChart ? [] : [inEnvironment('plenum verify --kubectl', { environment })]),
     ]
   if (!isVerified && !lacksValuesOnly)
-    yield ['left', 'proof', "Airflow's role cannot read every entry. This says which", 'plenum up']
+    yield ['left', 'proof', "Airflow's role cannot read some entries. To see which ones, run", 'plenum up']
   if (lostDags.length > 0)
     yield [
       'left',
       'proof',
-      `These DAGs loaded before, and do not load now: ${someOf(lostDags)}. Put the files back, and adopt without moving values or editing code`,
+      `These DAGs no longer load: ${someOf(lostDags)}. Undo the adoption, then adopt again without moving values or editing code`,
       'plenum adopt --undo',
       'plenum adopt --skip secrets --skip code',
     ]
@@ -380,14 +398,14 @@ function* proofItems(proof: AdoptionProof | undefined, { hub: { environment }, s
     yield [
       'left',
       'proof',
-      `Airflow loads no DAG${dags.broken.length > 0 ? `; ${someOf(dags.broken)} cannot be imported` : ''}. Name a Python that has the project's packages`,
+      `Airflow did not load any DAGs${dags.broken.length > 0 ? `; ${someOf(dags.broken)} cannot be imported` : ''}. Specify a Python that has the project's packages installed`,
       `${AGAIN} --airflow PYTHON`,
     ]
   else if (dags !== undefined && dags.broken.length > 0)
     yield [
       'notes',
       'defect',
-      `These files did not import before this run either: ${someOf(dags.broken)}`,
+      `These files already failed to import before this run: ${someOf(dags.broken)}`,
       'airflow dags list-import-errors',
     ]
 }

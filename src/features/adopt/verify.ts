@@ -1,4 +1,7 @@
-/** The last step of an adoption: what doctor still finds, Vault's answers to Airflow's role, and the DAGs in a real Airflow. */
+/**
+ * The last step of an adoption: reruns doctor, reads the entries with Airflow's role, and loads the DAGs in a real
+ * Airflow.
+ */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type DoctorFinding, examine } from '../doctor/index.ts'
@@ -19,13 +22,19 @@ export interface AdoptionProof {
   readonly findings: readonly DoctorFinding[]
   readonly lookups: number
   readonly isVerified: boolean
-  /** Roles that have no token of their platform here. If nothing else fails, `lacksValuesOnly` is true. */
+  /**
+   * Roles that were not tested because this machine has no platform token for them. If nothing else fails,
+   * `lacksValuesOnly` is true.
+   */
   readonly untriedRoles?: readonly string[]
-  /** Whether all that fails is external entries without a value. */
+  /** Whether the only failures are external entries that have no value. */
   readonly lacksValuesOnly: boolean
-  /** Undefined without an Airflow. */
+  /** The result of loading the DAGs. Undefined if they were not loaded. */
   readonly dags: { readonly loaded: number; readonly broken: readonly string[] } | undefined
-  /** The DAGs that loaded before the files were changed, and do not load now. After an earlier run, their files. */
+  /**
+   * The DAGs that loaded before the files were changed but no longer do. DAGs broken by an earlier run are listed by
+   * file name.
+   */
   readonly lostDags: readonly string[]
 }
 
@@ -33,11 +42,12 @@ type ProofOptions = Pick<PlanOptions, 'observer' | 'signal'> & {
   readonly airflow: string | undefined
 }
 
-/** The DAGs that load before any file is changed. */
+/** Loads the DAGs before any file is changed, as a baseline. */
 export async function loadBefore(planned: Planned, options: ProofOptions): Promise<LoadedDags | undefined> {
   const { before, hub } = planned
   if (options.airflow === undefined) return undefined
-  // After `init` and `add`, Airflow has no credentials yet, and would not start with the backend.
+  // After only `plenum init` and `plenum add`, Airflow has no credentials yet and would fail to start with the Vault
+  // backend.
   const { kwargs } = airflowCredentialFiles(hub, roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub)))
   const lacksLogin = hub.target.kind === 'embedded' && !existsSync(kwargs)
   if (lacksLogin || !before.some(({ readsHub }) => readsHub)) return load(planned, before, undefined, options)
@@ -66,7 +76,7 @@ export async function prove(
       const access = accessOf(hub.hub, hub.target)
       const report = await verifyWithCredentials(hub, { access, endpoint, observer, signal })
       const untried = untriedRoles(report)
-      // A value that was malformed before the adoption is no fault of the adoption.
+      // Malformed values are only warnings, because they were already malformed before the adoption.
       const { ok, lookups, isolation } = withValuesAsWarnings(withoutUntried(report))
       const dags = await load(planned, after, after.some(({ readsHub }) => readsHub) ? endpoint : undefined, options)
       const failed = lookups.filter(({ outcome }) => outcome.kind !== 'resolved')
@@ -85,7 +95,10 @@ export async function prove(
   })
 }
 
-/** A later run has no earlier state to compare with, so the files that this one broke are listed in the run folder. */
+/**
+ * Returns the DAGs that no longer load. Saves their files in the run folder, because later runs have no baseline to
+ * compare with.
+ */
 function lostDags({ run }: OpenHub, before: LoadedDags | undefined, now: LoadedDags): string[] {
   const list = join(run.path, BROKEN_LIST)
   const earlier = existsSync(list) ? readStoredFile(list).toString().split('\n') : []
@@ -107,7 +120,8 @@ async function load(
 ): Promise<LoadedDags | undefined> {
   if (python === undefined) return undefined
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
-  // Its backend could not log in, and DAG code must not get the user's own token.
+  // Skip loading if the role has no token. The backend could not log in, and DAG code must not get the user's own
+  // token.
   if (endpoint !== undefined && missingToken(hub, role) !== undefined) return undefined
   const kwargs = endpoint && { ...kwargsOnThisMachine(hub, role).reveal(), url: endpoint.address }
   return loadDags(project, { python, processes, kwargs, signal, files: survey.facts.dags.files })

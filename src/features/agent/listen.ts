@@ -1,4 +1,4 @@
-/** Takes the agent's address: a port on 127.0.0.1, or a Unix socket, also one that a killed agent has left. */
+/** Binds the agent to a port on 127.0.0.1 or to a Unix socket. Replaces a stale socket left by a killed agent. */
 import { once } from 'node:events'
 import { chmodSync, lstatSync, rmSync } from 'node:fs'
 import { type AddressInfo, connect, type Server } from 'node:net'
@@ -8,16 +8,16 @@ import { CommandError } from '../../base/findings/failure.ts'
 export interface AgentPlace {
   /** Default: the role's port in plenum.yaml. */
   readonly port?: number | undefined
-  /** A Unix socket in place of the port. */
+  /** A Unix socket to listen on instead of the port. */
   readonly socket?: string | undefined
   /** Default: 0o600. */
   readonly socketMode?: number | undefined
 }
 
-/** Systems cut a longer path off, macOS first. */
+/** Operating systems truncate longer socket paths. macOS has the lowest limit. */
 const MAX_SOCKET_LENGTH = 103
 
-/** Returns the address as VAULT_ADDR takes it. */
+/** Starts listening, and returns the address in VAULT_ADDR format. */
 export async function listen(server: Server, { port, socket, socketMode = 0o600 }: AgentPlace): Promise<string> {
   try {
     if (socket !== undefined) return await listenOnSocket(server, socket, socketMode)
@@ -25,18 +25,19 @@ export async function listen(server: Server, { port, socket, socketMode = 0o600 
     return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException
-    const why = code === 'EADDRINUSE' ? 'it is taken, perhaps by an agent that runs already' : message
+    const why = code === 'EADDRINUSE' ? 'the address is already in use, possibly by another agent' : message
     throw new CommandError('agent-address', `cannot listen on ${socket ?? `127.0.0.1:${port}`}: ${why}`, {
-      hint: 'free it, or choose another address with --port or --socket',
+      hint: 'stop the process that uses the address, or choose another with --port or --socket',
       cause,
     })
   }
 }
 
 async function listenOnSocket(server: Server, path: string, mode: number): Promise<string> {
-  if (Buffer.byteLength(path) > MAX_SOCKET_LENGTH) throw new Error(`the path has more than ${MAX_SOCKET_LENGTH} bytes`)
+  if (Buffer.byteLength(path) > MAX_SOCKET_LENGTH)
+    throw new Error(`the socket path is longer than ${MAX_SOCKET_LENGTH} bytes`)
   if (lstatSync(path, { throwIfNoEntry: false })?.isSocket() === true && (await isDead(path))) rmSync(path)
-  // Nobody else may connect before the socket has its mode.
+  // Restrict the umask so that no other user can connect before the socket's mode is set.
   const mask = process.umask(0o177)
   try {
     server.listen({ path })

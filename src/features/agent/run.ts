@@ -1,8 +1,8 @@
 /**
- * Runs an agent from a role's credential folder until it is told to stop. It never reads plenum.yaml.
+ * Runs an agent from a role's credential folder until it is stopped. It never reads plenum.yaml.
  *
- * In `model/`, a request passes `requests.ts` (what is allowed), `cache.ts` (what is known, and when to ask) and
- * `upstream.ts` (Vault). `store.ts` encrypts what is known for the next start.
+ * In `model/`, a request passes through `requests.ts` (validation), `cache.ts` (caching and refresh) and `upstream.ts`
+ * (Vault). `store.ts` encrypts the cache for the next start.
  */
 import { existsSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
@@ -23,40 +23,46 @@ import { answer } from './model/requests.ts'
 import { openUpstream } from './model/upstream.ts'
 
 export interface AgentChoice extends HubOptions, AgentPlace {
-  /** The name of a credential folder of the hub. Default: `airflow`. */
+  /** The name of one of the hub's credential folders. Default: `airflow`. */
   readonly role?: string | undefined
-  /** A credential folder, in place of hub, environment and role. */
+  /** A credential folder to use instead of the hub, environment and role options. */
   readonly credentials?: string | undefined
-  /** The text of an `agent.json`, in place of the folder's. A sidecar's folder has only its token and certificates. */
+  /**
+   * The contents of `agent.json`, overriding the file in the folder. Needed for a sidecar, whose folder has only its
+   * token and certificates.
+   */
   readonly config?: string | undefined
-  /** The folder of the store. Default: the credential folder. */
+  /** The folder for the encrypted cache. Default: the credential folder. */
   readonly store?: string | undefined
 }
 
 export interface AgentRun extends OperationOptions {
   readonly onListening: (agent: { readonly address: string; readonly role: string }) => void
-  /** Called when Vault answers again. */
+  /** Called when Vault becomes available again. */
   readonly onBack: () => void
 }
 
 const TICK_MS = 250
 
-/** @throws {CommandError} if the folder is no agent's, or the agent has no address */
+/**
+ * Resolves the agent's folder, configuration and port.
+ * @throws {CommandError} if there is no valid agent.json, or no port or socket.
+ */
 export function findAgent(choice: AgentChoice): { folder: string; file: AgentFile; port: number | undefined } {
   const folder = choice.credentials || folderInHub(choice)
   const file = choice.config === undefined ? readAgentFile(folder) : parseAgentFile(choice.config)
   if (file === undefined)
     throw wrongCall(
-      '--config is not a valid agent.json, or has a format that this version does not know',
-      'generate it again with the version of Plenum that runs here',
+      '--config is not a valid agent.json, or has a format that this version of Plenum does not support',
+      'regenerate it with the version of Plenum that runs the agent',
     )
   const { port = file.port, socket } = choice
   if (socket === undefined && choice.socketMode !== undefined)
-    throw wrongCall('a port has no file mode', 'add --socket')
+    throw wrongCall('--socket-mode requires --socket', 'add --socket')
   if (socket === undefined && port === undefined)
     throw wrongCall(
-      `${file.role} has no port below agent.ports in plenum.yaml`,
-      'add it there, or use --socket or --port',
+      `${file.role} has no port under agent.ports in plenum.yaml`,
+      'add a port to agent.ports, or pass --socket or --port',
     )
   return { folder, file, port }
 }
@@ -84,8 +90,8 @@ export async function runAgent(choice: AgentChoice, run: AgentRun): Promise<void
     if (socket === undefined)
       warn(
         observer,
-        `every user and program that reaches 127.0.0.1 here can read what ${file.role} reads`,
-        'keep other teams off this machine or pod, or use --socket',
+        `every user and program that can reach 127.0.0.1 on this machine can read the secrets of ${file.role}`,
+        'do not share this machine or pod with other teams, or use --socket',
         'agent-loopback',
       )
     await keeper.probe()
@@ -115,7 +121,7 @@ function listener(serving: Parameters<typeof answer>[1], observer: Observer): Re
           })
           .end(text),
       (error: unknown) => {
-        // The message of an unforeseen error might quote a value.
+        // Log only the error's name, because the message of an unexpected error might contain a secret.
         warn(observer, `a request failed with ${(error as Error).name}`, undefined, 'internal')
         response.writeHead(500).end('{"errors":["internal error"]}')
       },
@@ -130,14 +136,18 @@ function folderInHub({ hub, environment, role = 'airflow' }: AgentChoice): strin
 function readAgentFile(folder: string): AgentFile {
   const path = join(folder, AGENT_FILE)
   if (!existsSync(path))
-    throw new CommandError('agent-folder', `${path} is missing, or this user may not read it`, {
-      hint: 'check --role or --credentials; `plenum up` writes the file if the environment has  agent: { outage: 24h }',
+    throw new CommandError('agent-folder', `${path} does not exist or is not readable by this user`, {
+      hint: 'check --role or --credentials; `plenum up` writes this file if the environment sets `agent: { outage: 24h }`',
     })
   const file = parseAgentFile(readIn(folder, AGENT_FILE))
   if (file !== undefined) return file
-  throw new CommandError('agent-folder', `${path} is damaged, or has a format that this version does not know`, {
-    hint: '`plenum up` writes it again',
-  })
+  throw new CommandError(
+    'agent-folder',
+    `${path} is damaged, or has a format that this version of Plenum does not support`,
+    {
+      hint: 'run `plenum up` to regenerate it',
+    },
+  )
 }
 
 function report(event: KeeperEvent, { observer, onBack }: AgentRun): void {
@@ -145,21 +155,31 @@ function report(event: KeeperEvent, { observer, onBack }: AgentRun): void {
     case 'back':
       return onBack()
     case 'away':
-      return warn(observer, `Vault is away: ${event.why}`, 'the agent serves what it has', 'agent-outage')
+      return warn(
+        observer,
+        `Vault is unavailable: ${event.why}`,
+        'the agent is serving cached responses',
+        'agent-outage',
+      )
     case 'stale':
       return warn(
         observer,
-        `served ${event.key} as it was ${Math.floor(event.ageMs / 1000)} s ago`,
+        `served ${event.key} from the cache (${Math.floor(event.ageMs / 1000)} s old)`,
         undefined,
         'agent-outage',
       )
     case 'lacking':
-      return warn(observer, `refused ${event.key}: no kept answer is young enough`, undefined, 'agent-outage')
+      return warn(
+        observer,
+        `cannot serve ${event.key}: no sufficiently recent response is cached`,
+        undefined,
+        'agent-outage',
+      )
     case 'shut-out':
       return warn(
         observer,
-        `the login is refused, so the agent has dropped all it had: ${event.why}`,
-        'put valid credentials into its folder; it needs no restart',
+        `the agent cannot log in to Vault and has cleared its cache: ${event.why}`,
+        "put valid credentials in the agent's credential folder; no restart is needed",
         'agent-shut-out',
       )
   }

@@ -1,8 +1,9 @@
 /**
- * The agent's store as a file. Its key comes from a file in the user's configuration folder and the machine's id.
+ * Saves the agent's cache to a file. The encryption key is derived from a file in the user's configuration folder and
+ * the machine ID.
  *
- * A disk that fails never stops the agent. A store that cannot be replaced is removed, because it may hold what has been
- * revoked since.
+ * Disk errors never stop the agent. If the cache file cannot be updated, it is deleted, because it may contain values
+ * that have since been revoked.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { accessSync, constants, existsSync, readFileSync, rmSync } from 'node:fs'
@@ -31,7 +32,10 @@ export class StoreFile {
   readonly #observer: Observer
   #isFailing = false
 
-  /** Each address has its own store and key. Only one process can listen there, so they need no lock. */
+  /**
+   * Each listen address has its own cache file and key. No lock is needed, because only one process can listen on an
+   * address.
+   */
   constructor(
     folder: string,
     address: string,
@@ -50,14 +54,14 @@ export class StoreFile {
     if (!existsSync(this.#path)) return []
     let opened: Kept[] | string
     try {
-      // In a folder that cannot be changed, the last run could not take a revoked value out.
+      // Reject a cache in a read-only folder, because the previous run could not have removed revoked values from it.
       accessSync(dirname(this.#path), constants.W_OK)
       opened = openStore(readFileSync(this.#path), this.#key(), moment())
     } catch (error) {
       opened = `cannot be used: ${(error as Error).message}`
     }
     if (typeof opened !== 'string') return opened
-    warn(this.#observer, `${this.#path} ${opened}`, 'the agent starts with an empty store', 'agent-store')
+    warn(this.#observer, `${this.#path} ${opened}`, 'the agent will start with an empty cache', 'agent-store')
     return []
   }
 
@@ -75,9 +79,9 @@ export class StoreFile {
   #remove(): string {
     try {
       if (existsSync(this.#path)) rmSync(this.#path)
-      return 'the agent serves from memory, and a restart would lose that: make room, or choose a folder with --store'
+      return 'the cache is only in memory and will be lost on restart; free up disk space, or choose another folder with --store'
     } catch (error) {
-      return `delete the outdated store before the next start (${(error as Error).message})`
+      return `delete the outdated cache file before the agent next starts (${(error as Error).message})`
     }
   }
 

@@ -1,4 +1,4 @@
-/** Says what the systemd unit of an agent needs, and creates the folders that its sandbox has to find. */
+/** Describes the agent's systemd unit, and creates the folders that its sandbox requires. */
 import { createHash } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
@@ -17,10 +17,10 @@ export function prepareAgentService(choice: AgentChoice): ServiceJob {
   const needed = socketFolder === undefined || runtimeFolder !== undefined ? [] : [socketFolder]
   for (const path of needed)
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
-      throw wrongCall(`the socket's folder ${path} does not exist`, 'create it, or choose a folder below /run')
+      throw wrongCall(`the socket's folder ${path} does not exist`, 'create it, or choose a folder under /run')
   const own = [resolve(choice.store ?? folder), keyFolder(processEnvOf(choice))]
   for (const path of own) if (statSync(path, { throwIfNoEntry: false }) === undefined) makePrivateFolder(path)
-  // Only one agent can listen at an address, so that makes the name unique.
+  // Including the address makes the unit name unique, because only one agent can listen on an address.
   const address = socket === undefined ? port : createHash('sha256').update(socket).digest('hex').slice(0, 6)
   return {
     name: `agent-${file.role.replace(/^plenum-/, '')}-${address}`,
@@ -32,7 +32,10 @@ export function prepareAgentService(choice: AgentChoice): ServiceJob {
   }
 }
 
-/** /run is empty after a reboot. systemd takes over the folder that it creates there, so it must not be another user's. */
+/**
+ * Returns the name of a folder under /run for systemd to recreate, since /run is empty after a reboot. systemd takes
+ * ownership of the folder, so it must not belong to another user.
+ */
 function runtimeFolderOf(folder: string): string | undefined {
   const stat = statSync(folder, { throwIfNoEntry: false })
   return stat === undefined || stat.uid === process.getuid?.()

@@ -1,4 +1,4 @@
-/** What a restore does just before it replaces anything: it saves what is known of revocations, in its marker. */
+/** Saves the known revocations in the restore's marker file, just before the restore replaces anything. */
 import { visible } from '../../base/sensitive/index.ts'
 import { reasonOf } from '../../core/backups/errors.ts'
 import { eventsAfter, mergeEvents, type RevocationEvent, targetsOf } from '../../core/backups/revocation-events.ts'
@@ -22,14 +22,20 @@ import { type BackupPlaceOptions, placeOf } from './find.ts'
 
 export interface Begun {
   readonly restore: UnfinishedRestore
-  /** The replaced store's digests of revoked values. They may be stored only in Vault, so a second run lacks them. */
+  /**
+   * Digests of revoked values, read from the store that is replaced. They must not be stored outside Vault, so they are
+   * unavailable if the restore is run again.
+   */
   readonly digests: RevokedRecords | undefined
 }
 
-/** Runs work on the Vault that is about to be replaced. */
+/** Runs `work` against the Vault that is about to be replaced. */
 type WithReplaced = <T>(work: (session: Session) => Promise<T>) => Promise<T>
 
-/** Keeps what an earlier, unfinished restore has saved. A store that cannot be read is what restores are for. */
+/**
+ * Writes the marker file for a full restore, including the revocations that an earlier, unfinished restore saved. An
+ * unreadable store only causes a warning, because it may be the reason for the restore.
+ */
 export async function beginRestore(
   hub: OpenHub,
   { name, origin }: Backup,
@@ -37,17 +43,17 @@ export async function beginRestore(
   withReplaced?: WithReplaced,
 ): Promise<Begun> {
   const earlier = readUnfinishedRestore(hub)
-  const replaced = await unlessUnreadable('the store that is replaced', options, async () =>
+  const replaced = await unlessUnreadable('the store being replaced', options, async () =>
     withReplaced?.(async (session) => ({
       events: await readVaultLog(session),
-      // Covers revocations by older releases, and those that were cut off before they were logged.
+      // Covers revocations made by older releases, and revocations that were interrupted before they were logged.
       revoked: await revokedNames(session, 'all'),
       digests: await readRevokedRecords(session),
       isSameStore: (await sealStatus(session.client, session.signal)).clusterId === origin,
     })),
   )
-  const local = await unlessUnreadable("this machine's copy", options, async () => readLocalLog(hub))
-  // A store that an unfinished restore has left knows no more than its backup did.
+  const local = await unlessUnreadable("this machine's revocation log", options, async () => readLocalLog(hub))
+  // After an unfinished full restore, the store's log is only as recent as the restored backup.
   const isCurrent = replaced?.isSameStore === true && (earlier === undefined || earlier.entries !== undefined)
   const restore: UnfinishedRestore = {
     name,
@@ -61,9 +67,9 @@ export async function beginRestore(
 }
 
 /**
- * For one entry. `inBackup` is the log in the snapshot. A removal of the entry is what this restore undoes, so
- * only a revocation of it or of its project is repeated. Returns a function that undoes this, for a restore that
- * then writes nothing.
+ * Writes the marker file for the restore of a single entry. `inBackup` is the revocation log in the snapshot. Only a
+ * revocation of the entry or of its project is repeated, because a removal is what this restore is meant to undo.
+ * Returns a function that reverts the marker, for use if the restore ends up writing nothing.
  */
 export async function beginEntryRestore(
   session: Session,
@@ -73,7 +79,7 @@ export async function beginEntryRestore(
 ): Promise<() => void> {
   const all = mergeEvents(
     (await readStoredLog(placeOf(session, options), backup)).events,
-    (await unlessUnreadable("this machine's copy", options, async () => readLocalLog(session))) ?? [],
+    (await unlessUnreadable("this machine's revocation log", options, async () => readLocalLog(session))) ?? [],
     await readVaultLog(session),
   )
   const since = targetsOf(eventsAfter(all, inBackup)).flatMap(({ kind, name }) => (kind === 'revoked' ? name : []))
@@ -83,8 +89,8 @@ export async function beginEntryRestore(
   if (readers.length > 0)
     warn(
       options.observer,
-      `revoked after this backup: ${readers.map((name) => visible(name)).join(', ')}`,
-      'if one of them could read this entry, replace the restored value',
+      `revoked since this backup was taken: ${readers.map((name) => visible(name)).join(', ')}`,
+      'if any of them could read this entry, replace the restored value',
     )
   const earlier = readUnfinishedRestore(session)
   const revoked = [
@@ -106,7 +112,7 @@ async function unlessUnreadable<T>(
     return await read()
   } catch (error) {
     signal.throwIfAborted()
-    warn(observer, `revocations cannot be read from ${source}: ${reasonOf(error)}`, undefined, 'revocation-log-gap')
+    warn(observer, `cannot read revocations from ${source}: ${reasonOf(error)}`, undefined, 'revocation-log-gap')
     return undefined
   }
 }

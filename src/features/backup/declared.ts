@@ -1,4 +1,7 @@
-/** Checks whether a backup has the entries that plenum.yaml declares. A faithful copy of an empty store has none. */
+/**
+ * Checks whether a backup contains the entries that plenum.yaml declares. A backup of an empty store passes its restore
+ * test, but contains none of them.
+ */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { reasonOf } from '../../core/backups/errors.ts'
@@ -13,7 +16,10 @@ export interface Declared extends NonNullable<Backup['declared']> {
   readonly ids?: readonly string[]
 }
 
-/** Undefined, with a warning, if Vault does not tell: that must not prevent a backup. */
+/**
+ * Counts the declared entries and lists those missing from Vault. If Vault returns an error, warns and returns
+ * undefined, so that the backup can continue.
+ */
 export async function readDeclared(
   { hub }: OpenHub,
   client: VaultClient,
@@ -27,7 +33,7 @@ export async function readDeclared(
     return { total: hub.entries.length, missing: ids.length, ids }
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
-    warn(observer, `not checked whether the backup has the declared entries: ${reasonOf(error)}`)
+    warn(observer, `could not check whether the backup contains the declared entries: ${reasonOf(error)}`)
     return undefined
   }
 }
@@ -48,8 +54,8 @@ export function warnIfIncomplete(observer: Observer, name: string, declared: Dec
   observer.tell({
     kind: 'warning',
     code: 'backup-incomplete',
-    text: `${name} lacks ${missing} of ${total} declared entries${ids === undefined ? '' : `: ${abridged(ids, 8)}`}`,
-    hint: 'another backup may have them: see `plenum backup list`. `plenum status` says how to add them',
+    text: `${name} is missing ${missing} of ${total} declared entries${ids === undefined ? '' : `: ${abridged(ids, 8)}`}`,
+    hint: 'run `plenum backup list` to look for a backup that contains them, or `plenum status` to see how to add them',
     isUrgent: true,
   })
 }

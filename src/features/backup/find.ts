@@ -1,4 +1,4 @@
-/** Finds the place of the backups, lists them, and fetches and decrypts the one that somebody means. */
+/** Opens the backup destination, lists its backups, and fetches and decrypts the requested one. */
 import { decryptWith } from '../../base/encryption/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -28,30 +28,35 @@ export interface BackupPlaceOptions extends OperationOptions, S3Encryption {
   /** A folder, or `s3://BUCKET/FOLDER`. */
   readonly place: string
   readonly s3Endpoint?: string | undefined
-  /** Check stored files by presence and size, and do not read them for their checksums. Default false. */
+  /** Check only that stored files exist and have the right size, without verifying their checksums. Default false. */
   readonly sizeOnly?: boolean | undefined
 }
 
 export interface StoredBackupOptions extends BackupPlaceOptions, BackupKeys {
-  /** May be that of another environment of the hub. Default: this environment's newest, of the running cluster. */
+  /**
+   * The backup's name, which may belong to another environment of the hub. Default: the newest backup of this
+   * environment's running cluster.
+   */
   readonly name?: string | undefined
-  /** Unix ms. Leaves out what was taken later. */
+  /** Ignore backups taken after this time, in Unix ms. */
   readonly at?: number | undefined
 }
 
 export interface ListedBackup extends CheckedBackup {
-  /** Its time is in the future or contradicts the order of the backups: a clock was wrong. */
+  /**
+   * True if the timestamp is in the future or contradicts the order of the backups, which means that a clock was wrong.
+   */
   readonly misdated: boolean
 }
 
 export interface Listing<One extends Backup = Backup> {
-  /** The newest first. */
+  /** The backups, newest first. */
   readonly described: One[]
-  /** How many more backups have a description that could not be fetched. */
+  /** The number of further backups whose description file could not be fetched. */
   readonly unfetched: number
 }
 
-/** A backup without its outer encryption. The snapshot is still under the server's seal. */
+/** A decrypted backup. The snapshot inside is still encrypted by the server's seal. */
 export interface Fetched {
   readonly backup: Backup
   readonly snapshot: Buffer
@@ -62,7 +67,7 @@ export function placeOf({ env }: OpenHub, options: BackupPlaceOptions): Destinat
   return openDestination({ ...options, address: options.place }, env.all(), options.signal)
 }
 
-/** The newest first, each with the state of its file. Warns of each file that cannot be read. */
+/** Lists the backups, newest first, with the state of each file. Warns about files that cannot be read. */
 export async function listBackups(hub: OpenHub, options: BackupPlaceOptions): Promise<ListedBackup[]> {
   return (await listChecked(hub, options)).described
 }
@@ -75,7 +80,7 @@ export async function listChecked(hub: OpenHub, options: BackupPlaceOptions): Pr
   return { described: backups.map((one) => ({ ...one, misdated: wrong.has(one) })), unfetched }
 }
 
-/** Whatever the state of their files. */
+/** Lists the backups from their description files, without checking their snapshot files. */
 export async function listDescribed(open: OpenHub, options: BackupPlaceOptions): Promise<Listing> {
   const { hub, environment } = open
   let unfetched = 0
@@ -87,10 +92,13 @@ export async function listDescribed(open: OpenHub, options: BackupPlaceOptions):
 }
 
 function warnOfSkipped({ observer }: OperationOptions, { message, code }: BackupError): void {
-  warn(observer, message, 'it does not count as a backup, and is not removed', code)
+  warn(observer, message, 'this file is not counted as a backup and will not be removed', code)
 }
 
-/** Only a backup of the running store can be proven, but a restore may be after one of a store that was lost. */
+/**
+ * Why a backup is looked up. A restore test needs a backup of the running store, but a restore may need a backup of a
+ * store that was lost.
+ */
 type Purpose = 'prove' | 'restore'
 
 export async function findBackup(
@@ -105,38 +113,45 @@ export async function findBackup(
     const which = name === undefined ? `of ${hub.hub.name} in ${hub.environment}` : visible(name)
     throw new BackupError(
       'backup-unknown',
-      `${place.address} has no backup ${which}${at === Infinity ? '' : ' that is so old'}`,
+      `no backup ${which} found in ${place.address}${at === Infinity ? '' : ' at or before the requested time'}`,
     )
   }
-  if (backup.hub !== hub.hub.name) throw new BackupError('backup-foreign', `${backup.name} is of the hub ${backup.hub}`)
+  if (backup.hub !== hub.hub.name)
+    throw new BackupError('backup-foreign', `${backup.name} belongs to another hub, ${backup.hub}`)
   return backup
 }
 
-/** A damaged backup is chosen like any other, and then fails: nobody gets an older one than they asked for unawares. */
+/**
+ * Returns the newest backup as of `at`. A damaged backup is not skipped and fails later, so that the user never
+ * silently gets an older backup than requested.
+ */
 async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Purpose): Promise<Backup | undefined> {
   const { at, observer } = options
   const { described: all, unfetched } = await listDescribed(hub, options)
   if (unfetched > 0)
     throw new BackupError(
       'backup-place',
-      'the newest backup is unknown while a description cannot be read: try again, or name a backup',
+      "cannot determine the newest backup, because a backup's description file is unreadable: try again, or specify a backup by name",
     )
   const wrong = misdated(all, Date.now())
   const regular = all.filter(({ replaced }) => replaced === undefined)
   const candidates = await ofOneCluster(hub, regular, options, purpose)
   const index = candidates.findIndex((one) => at === undefined || (!wrong.has(one) && one.takenAt <= at))
-  const doubtful = at === undefined || index === -1 ? candidates : candidates.slice(0, index)
-  for (const { name } of doubtful.filter((one) => wrong.has(one)))
+  const considered = at === undefined || index === -1 ? candidates : candidates.slice(0, index)
+  for (const { name } of considered.filter((one) => wrong.has(one)))
     warn(
       observer,
-      `${name} has an unreliable time, so ${at === undefined ? 'its time is ignored in choosing the newest backup' : '--at skips it'}`,
+      `${name} has an unreliable timestamp, so ${at === undefined ? 'the timestamp is ignored when choosing the newest backup' : '--at skips it'}`,
       undefined,
       'backup-misdated',
     )
   return candidates[index]
 }
 
-/** Nodes that were initialised by mistake are another cluster, and their backup must not pass for the newest. */
+/**
+ * Narrows the backups to a single cluster. Nodes that were initialised by mistake form a new cluster, whose backup must
+ * not be picked as the newest.
+ */
 async function ofOneCluster(
   hub: OpenHub,
   all: readonly Backup[],
@@ -148,17 +163,24 @@ async function ofOneCluster(
   const running = await readOrigin(hub, options)
   const own = all.filter(({ origin }) => origin === running.value)
   const noun = originNoun(all[0])
-  const several = `${placeOf(hub, options).address} has backups of ${clusters} ${noun}s`
-  const hint = `name the backup; \`plenum backup list\` shows the ${noun} of each`
-  const doubt = 'unknown' in running ? `the running one is unknown: ${running.unknown}` : doubtAbout(running.value, all)
-  if (doubt !== undefined && (purpose === 'restore' || own.length === 0))
-    throw new CommandError('backup-ambiguous', `${several}, and ${doubt}`, {
+  const several = `${placeOf(hub, options).address} contains backups of ${clusters} ${noun}s`
+  const hint = `specify the backup by name; \`plenum backup list\` shows which ${noun} each belongs to`
+  const ambiguity =
+    'unknown' in running
+      ? `the running ${noun} could not be identified: ${running.unknown}`
+      : doubtAbout(running.value, all)
+  if (ambiguity !== undefined && (purpose === 'restore' || own.length === 0))
+    throw new CommandError('backup-ambiguous', `${several}, and ${ambiguity}`, {
       hint: [
-        `name the backup: \`plenum backup ${purpose} NAME\` with the same options. The newest of each ${noun}:`,
+        `specify the backup: run \`plenum backup ${purpose} NAME\` with the same options. The newest backups of each ${noun}:`,
         ...choicesOf(all, running.value),
       ].join('\n'),
     })
-  warn(options.observer, `${several}; only those of the running one are considered`, `to use another, ${hint}`)
+  warn(
+    options.observer,
+    `${several}; only backups of the running ${noun} are considered`,
+    `to use another ${noun}, ${hint}`,
+  )
   return own
 }
 
@@ -169,11 +191,11 @@ export async function openBackup(hub: OpenHub, backup: Backup, options: StoredBa
     if (plain !== undefined) return plain
     throw new BackupError(
       'identity-unusable',
-      `${backup.name} needs the private key of ${backup.recipients.join(' or ')}`,
+      `decrypting ${backup.name} needs the private key for ${backup.recipients.join(' or ')}`,
     )
   }
   const snapshot = await decrypt(await readEncrypted(placeOf(hub, options), backup))
-  if (!(await isWhole(snapshot))) throw new BackupError('backup-damaged', `the snapshot in ${backup.name} is cut off`)
+  if (!(await isWhole(snapshot))) throw new BackupError('backup-damaged', `the snapshot in ${backup.name} is truncated`)
   const login = backup.login === undefined ? undefined : decodeLogin(await decrypt(Buffer.from(backup.login, 'base64')))
   return { backup, snapshot, login }
 }

@@ -1,8 +1,8 @@
 /**
- * Finishes a restore: shuts out again what was revoked, removed or retired after the backup, and tests rotated entries.
+ * Finishes a restore: blocks again what was revoked, removed or retired after the backup, and tests rotated entries.
  *
- * Invariant: the marker, and the flag in Vault that other machines see, go only when nothing is left open. Every step can
- * be taken twice, so a second run finishes one that was cut off.
+ * Invariant: the marker file, and the flag in Vault that other machines see, are cleared only when nothing remains to
+ * be blocked. Every step is idempotent, so running the restore again finishes an interrupted one.
  */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -36,9 +36,12 @@ import { shutOutSteps } from './shut-out.ts'
 type Outcome = Pick<AfterRestore, 'shutOut' | 'rotated' | 'unfinished'>
 
 const OF_VALUES = /^(?:connection|variable|secret|project):.* was revoked$/
-const HEADING = 'the backup is restored; now shut out again what came back with it'
+const HEADING = 'the backup is restored; these steps repeat the revocations and removals that the restore undid'
 
-/** Vault has been changed by now, so an error is returned in `unfinished`. Only an interrupt and a usage error are thrown. */
+/**
+ * Runs the steps that follow a restore. Vault has already been changed, so errors are returned in `unfinished`. Only an
+ * interrupt or a usage error is thrown.
+ */
 export async function finishRestore(
   hub: OpenHub,
   backup: Backup,
@@ -56,7 +59,7 @@ export async function finishRestore(
   const outcome: { -readonly [Key in keyof Outcome]: Outcome[Key] } = { shutOut: [], rotated: [], unfinished: null }
   let isCompared = false
   const work = async (session: Session): Promise<void> => {
-    // First, because a revocation adds digests of its own.
+    // Carry over the digests first, because repeating a revocation adds new digests.
     if (digests !== undefined && options.leaveOpen !== true) await carryOver(session, digests)
     outcome.shutOut = await shutOutAgain(session, all, options)
     isCompared = true
@@ -67,46 +70,50 @@ export async function finishRestore(
     )
       warn(
         observer,
-        'values that were written after the backup and then revoked are forgotten, so an apply would write them again',
-        'make sure that no .env file or pipeline still has one',
+        'Vault no longer has a record of values that were written and then revoked after the backup, so an apply would write them again',
+        'make sure that no .env file or pipeline still contains a revoked value',
       )
     const names = rotatedNames(session, restore)
     await markUntested(session, names)
     outcome.rotated = await checkRotatedEntries(session, { names })
   }
   try {
-    // New nodes may know no login of today, so none is required where there is nothing to do.
+    // Restored nodes may reject all current credentials, so log in only if there is work to do.
     if (all.events.length + all.revoked.length + rotatedNames(hub, restore).length > 0)
       await withVault({
         hub,
         observer,
-        // Not where Airflow would find an embedded server that is started for this.
+        // Use a random port, so that Airflow cannot reach an embedded server that is started just for this step.
         port: 0,
         work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
       })
-    if (outcome.shutOut.some(({ state }) => state === 'open')) outcome.unfinished = 'what is listed as open works again'
+    if (outcome.shutOut.some(({ state }) => state === 'open'))
+      outcome.unfinished = 'the items marked OPEN are usable again'
     else removeUnfinishedRestore(hub)
   } catch (error) {
     if (signal.aborted || describeFailure(error).status === 2) throw error
     outcome.unfinished = reasonOf(error)
-    // Without Vault's copy of the log, only the clock tells what came after the backup.
+    // Vault's copy of the log is unavailable, so timestamps are the only way to find the events after the backup.
     if (!isCompared)
       for (const target of targetsOf(all.events.filter(({ at }) => at >= backup.takenAt)))
         warn(
           observer,
-          `OPEN: ${describeRevocation(target)} after the backup, and may work again until the restore is finished`,
+          `OPEN: ${describeRevocation(target)} after the backup, but may be usable again until the restore is finished`,
         )
   }
   return { revocationLog, ...outcome }
 }
 
-/** They also cover values that were written after the backup, which a stale `.env` would bring back. */
+/**
+ * Merges the replaced store's digests of revoked values into the restored Vault. The digests also cover values written
+ * after the backup, which a stale `.env` could reintroduce.
+ */
 async function carryOver(session: Session, digests: RevokedRecords): Promise<void> {
   for (const path of await mergeRevokedRecords(session, digests))
     warn(
       session.observer,
-      `the digests of revoked values in ${visible(path)} have another key than the backup's, and were not kept`,
-      'make sure that no .env file or pipeline still has a revoked value',
+      `the digests of revoked values in ${visible(path)} were discarded, because they use a different key than the backup's digests`,
+      'make sure that no .env file or pipeline still contains a revoked value',
     )
 }
 
@@ -152,7 +159,10 @@ async function shutOutAgain(
   return results
 }
 
-/** One that fails does not keep the others open. */
+/**
+ * Runs the steps and returns the reason if one fails, or null. It does not throw, so the remaining items are still
+ * blocked.
+ */
 async function failureOf({ signal }: Session, steps: readonly AccessStep[]): Promise<string | null> {
   try {
     for (const step of steps) await step.take()

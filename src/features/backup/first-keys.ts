@@ -1,6 +1,7 @@
 /**
- * Keeps the keys with which a restore has initialised empty nodes, so that a second run can finish it. They are encrypted
- * under a digest of the decrypted snapshot, and are worthless once the nodes have that snapshot.
+ * Stores the keys that a restore generated when it initialised empty nodes, so that a second run can finish the
+ * restore. The keys are encrypted with a digest of the decrypted snapshot, and are useless once the nodes have
+ * installed that snapshot.
  *
  *   .plenum/restoring-<env>     1:<nonce>:<tag>:<root token and shares by line, AES-256-GCM>, all in base64
  */
@@ -27,7 +28,7 @@ export function keepFirstKeys(hub: OpenHub, snapshot: Buffer, { rootToken, keys 
   )
 }
 
-/** Undefined if no restore is unfinished. */
+/** Returns the keys saved by an unfinished restore, or undefined if there are none. */
 export function readFirstKeys(hub: OpenHub, snapshot: Buffer): InitialKeys | undefined {
   const text = readIfThere(fileOf(hub))
   if (text === undefined) return undefined
@@ -39,10 +40,14 @@ export function readFirstKeys(hub: OpenHub, snapshot: Buffer): InitialKeys | und
     const [rootToken = '', ...keys] = (decipher.update(sealed, 'base64', 'utf8') + decipher.final('utf8')).split('\n')
     return { rootToken: sensitive(rootToken), keys: keys.map(sensitive) }
   } catch (cause) {
-    throw new CommandError('backup-target-in-use', `${shown(fileOf(hub))} is left from a restore of another backup`, {
-      hint: 'name that backup to finish it; or remove the file, and begin with empty nodes',
-      cause,
-    })
+    throw new CommandError(
+      'backup-target-in-use',
+      `${shown(fileOf(hub))} is left over from an unfinished restore of another backup`,
+      {
+        hint: 'specify that backup to finish its restore, or delete the file and start again with empty nodes',
+        cause,
+      },
+    )
   }
 }
 

@@ -1,4 +1,4 @@
-/** Warns if the last backup that Vault has recorded is no longer where it was stored. */
+/** Warns if the last backup recorded in Vault is missing from its destination. */
 import { visible } from '../../base/sensitive/index.ts'
 import type { Destination } from '../../core/backups/destination.ts'
 import { newestFirst } from '../../core/backups/order.ts'
@@ -6,7 +6,10 @@ import type { BackupState } from '../../core/backups/state.ts'
 import type { Backup } from '../../core/backups/stored.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 
-/** `own` are the backups there that are of the record's cluster. */
+/**
+ * Warns if the last recorded backup is missing from `place`. `own` lists the backups in `place` that belong to the same
+ * cluster as the record.
+ */
 export async function warnIfGone(
   place: Destination,
   { last }: BackupState,
@@ -14,17 +17,18 @@ export async function warnIfGone(
   observer: Observer,
 ): Promise<void> {
   if (last === undefined || last.place.replace(/\/$/, '') !== place.address.replace(/\/$/, '')) return
-  // A restore brings back an old record, whose last backup retention may have removed since.
+  // A newer backup also counts: a restore reinstates an old record, and retention may have removed that record's last
+  // backup since.
   if (own.some((one) => one.name === last.name || newestFirst(Date.now())(one, last) < 0)) return
-  // A description that cannot be read has a warning of its own.
+  // An unreadable description file is reported by a separate warning.
   if ((await place.list(last.name)).has(`${last.name}.json`)) return
   const others = own.length === 0 ? ', and no earlier backup of this cluster is left' : ''
   warn(
     observer,
-    `${visible(last.name)}, the last backup that Vault has recorded, is gone from ${place.address}${others}`,
+    `${visible(last.name)}, the last backup recorded in Vault, is missing from ${place.address}${others}`,
     place.address.startsWith('s3://')
       ? 'a versioned bucket may still have the files: find their delete markers with `aws s3api list-object-versions`, and delete the markers'
-      : 'check that the right disk is mounted there, or put the files back from a copy',
+      : 'check that the right disk is mounted, or restore the files from a copy',
     'backup-gone',
   )
 }

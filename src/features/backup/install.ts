@@ -1,11 +1,12 @@
 /**
- * Puts a snapshot into running nodes, be they a scratch server or a new cluster, and waits until they serve it.
+ * Installs a snapshot on running nodes (a scratch server or a new cluster) and waits until they serve it.
  *
  * Invariants:
- * - Nodes that unseal themselves first check the snapshot with their own key. They would never unseal again after one
- *   that another key has sealed.
- * - Restored nodes count as serving only when one of them leads. A snapshot names the leader of its time, and until their
- *   own election they pass requests on to that one, which may be production.
+ * - Nodes with auto-unseal first verify the snapshot with their own seal key. After installing a snapshot sealed with
+ *   another key, they could never unseal again.
+ * - Restored nodes count as serving only once one of them is the leader. A snapshot records the leader at the time it
+ *   was taken, and until the nodes hold their own election they forward requests to that leader, which may be
+ *   production.
  */
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import {
@@ -31,20 +32,26 @@ import type { Backup } from '../../core/backups/stored.ts'
 type Shares = readonly Sensitive<string>[]
 
 interface Installable extends Fetched {
-  /** From `copyForSealCheck`, if the snapshot is an edited copy and the seal is not Shamir. */
+  /** The result of `copyForSealCheck`. Set if the snapshot is an edited copy and the seal is not Shamir. */
   readonly sealCheck?: Buffer | undefined
 }
 
 /** An election takes up to 16 seconds. */
 const ELECTION_MS = 20_000
 
-/** Only initialised nodes take a snapshot. Until they restart, they go on counting shares by the numbers given here. */
+/**
+ * Initialises the nodes, which is required before they accept a snapshot. Uses the backup's share count and threshold,
+ * because the nodes keep these numbers until they restart.
+ */
 export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<InitialKeys> {
   const split = { shares: seal.shares || 1, threshold: seal.threshold || 1, recovery: seal.type !== 'shamir' }
   return withClient(openNode(cluster, cluster.addresses[0] ?? ''), (client) => initialize(client, split))
 }
 
-/** `markedAt` is the time of the present record of backups, for nodes whose token the snapshot may know as well. */
+/**
+ * Uploads the snapshot and waits until it is applied. `markedAt` is when the current record of backups was written. It
+ * is used to detect the switch when the current token is also valid in the snapshot.
+ */
 export async function install(
   cluster: FoundCluster,
   { backup, snapshot, sealCheck }: Installable,
@@ -58,10 +65,14 @@ export async function install(
       await restoreSnapshot(client, snapshot, backup.seal.type === 'shamir' || sealCheck !== undefined)
     } catch (error) {
       if (!(error instanceof VaultError && /could not verify hash|sealed hashes/.test(error.errors.join()))) throw error
-      throw new BackupError('backup-foreign', `${backup.name} was sealed with another key than this seal has`, error)
+      throw new BackupError(
+        'backup-foreign',
+        `${backup.name} was sealed with a different key than the one this server's seal uses`,
+        error,
+      )
     }
     if (!(await waitUntil(cluster, () => hasLetGo(cluster, client, markedAt))))
-      throw new BackupError('backup-not-opened', `${client.address} took ${backup.name}, and has not restored it`)
+      throw new BackupError('backup-not-opened', `${client.address} accepted ${backup.name} but has not restored it`)
   })
 }
 
@@ -69,14 +80,16 @@ async function checkSeal(client: VaultClient, { name }: Backup, sealCheck: Buffe
   try {
     await restoreSnapshot(client, sealCheck, false)
   } catch (error) {
-    const said = error instanceof VaultError ? error.errors.join() : ''
-    if (said.includes(SEAL_CHECK_PASSED)) return
-    if (!said.includes('hash check failed')) throw error
+    const errors = error instanceof VaultError ? error.errors.join() : ''
+    if (errors.includes(SEAL_CHECK_PASSED)) return
+    if (!errors.includes('hash check failed')) throw error
   }
   throw new BackupError('backup-damaged', `the snapshot in ${name} does not match its sealed checksums`)
 }
 
-/** The answer to a restore comes before the restore itself. */
+/**
+ * Checks whether the node has dropped its old data. Vault responds to a restore request before it applies the snapshot.
+ */
 async function hasLetGo({ hub }: FoundCluster, client: VaultClient, markedAt: number): Promise<boolean> {
   try {
     const writtenAt = await stateWrittenAt(client, hub.hub)
@@ -101,16 +114,20 @@ export async function serveInstalled(cluster: FoundCluster, backup: Backup, shar
   } catch (error) {
     throw isWrongShares(error) ? wrongShares(backup) : error
   }
-  if (!(await hasArrived())) throw new BackupError('backup-not-opened', `not every node serves ${backup.name}`)
+  if (!(await hasArrived()))
+    throw new BackupError('backup-not-opened', `not all nodes are serving the data restored from ${backup.name}`)
   await awaitOwnLeader(cluster, backup)
 }
 
-/** Where some nodes may be unknown, the leader can be one of those. An election's time has to do then. */
+/**
+ * Waits until the restored nodes elect a leader. If the list of nodes may be incomplete, the leader may be an unlisted
+ * node, so this waits no longer than an election takes.
+ */
 async function awaitOwnLeader(cluster: FoundCluster, { name }: Backup): Promise<void> {
   const waitMs = cluster.hasAllNodes ? cluster.waitMs : Math.min(cluster.waitMs, ELECTION_MS)
   const nodes = await waitUntil({ ...cluster, waitMs }, () => readNodeStates(cluster), haveOwnLeader)
   if (cluster.hasAllNodes && !haveOwnLeader(nodes))
-    throw new BackupError('backup-not-opened', `the nodes that took ${name} have elected no leader of their own`)
+    throw new BackupError('backup-not-opened', `the nodes have not elected a leader since ${name} was restored`)
 }
 
 function haveOwnLeader(nodes: readonly NodeState[]): boolean {

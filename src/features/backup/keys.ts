@@ -1,4 +1,7 @@
-/** What opens a backup: a recipient's private key for its file, and the server's seal or shares for the snapshot in it. */
+/**
+ * The keys needed to open a backup: a recipient's private key for the file, and the server's seal or key shares for the
+ * snapshot inside it.
+ */
 import { join } from 'node:path'
 import type { Identities } from '../../base/encryption/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -12,27 +15,27 @@ import type { Backup } from '../../core/backups/stored.ts'
 
 export interface BackupKeys {
   readonly identities?: Identities | undefined
-  /** Default: those in the cluster's folder that the identities open. A person is asked for the rest. */
+  /** Default: the shares in the cluster's folder that `identities` can decrypt. The user is prompted for any others. */
   readonly shares?: readonly Sensitive<string>[] | undefined
-  /** The folder that `plenum cluster config` wrote. Default: `cluster/<environment>` of the hub. */
+  /** The folder that `plenum cluster config` wrote. Default: `cluster/<environment>` in the hub's folder. */
   readonly dir?: string | undefined
   /** A file with the server's `seal` block, or the key file of Plenum's own server. */
   readonly seal?: string | undefined
   readonly observer: Observer
 }
 
-/** Exactly as many different shares as the backup needs. @throws 'backup-locked' if there are fewer */
+/** Returns exactly as many distinct key shares as the backup needs. @throws 'backup-locked' if there are too few */
 export async function sharesOf(hub: OpenHub, { name, seal }: Backup, keys: BackupKeys): Promise<Sensitive<string>[]> {
   const shares = new Map((keys.shares ?? (await sharesInFolder(hub, keys))).map((one) => [one.reveal(), one]))
   const { person } = keys.observer
   while (shares.size < seal.threshold) {
-    const typed = await person?.askSecret(`Share ${shares.size + 1} of ${seal.threshold} (nothing to stop)`)
+    const typed = await person?.askSecret(`Share ${shares.size + 1} of ${seal.threshold} (leave empty to cancel)`)
     const share = typed?.map((text) => text.trim())
     if (share === undefined || share.reveal() === '') {
       const kind = seal.type === 'shamir' ? 'unseal' : 'recovery'
       throw new BackupError(
         'backup-locked',
-        `${name} needs ${seal.threshold} of its ${kind} shares, and this run has ${shares.size}`,
+        `${name} needs ${seal.threshold} of its ${kind} shares, but got ${shares.size}`,
       )
     }
     shares.set(share.reveal(), share)
@@ -54,10 +57,13 @@ async function sharesInFolder(
 }
 
 export function wrongShares({ name }: Backup): BackupError {
-  return new BackupError('backup-locked', `these shares do not open ${name}`)
+  return new BackupError('backup-locked', `these key shares do not unlock ${name}`)
 }
 
-/** Whether this run lacks keys, a program or isolation, which says nothing against the backup. */
+/**
+ * Checks whether the error only means that keys, a server binary or isolation are unavailable. The backup itself may be
+ * fine.
+ */
 export function isUntestable(error: unknown): error is BackupError | CommandError {
   const codes = ['backup-locked', 'backup-no-program', 'backup-not-isolated']
   return (error instanceof BackupError || error instanceof CommandError) && codes.includes(error.code)

@@ -1,6 +1,6 @@
 /**
- * Reads a raft snapshot of Vault or OpenBao, and makes the copies that a scratch server gets. A snapshot is a gzipped
- * tar. Its `state.bin` is a sequence of protobuf messages, each after its length, with a storage key as the first field.
+ * Reads a raft snapshot of Vault or OpenBao, and builds the edited copies for a scratch server. A snapshot is a gzipped
+ * tar. Its `state.bin` is a sequence of length-prefixed protobuf messages, each with a storage key as its first field.
  */
 import { promisify } from 'node:util'
 import { gunzip, gzip } from 'node:zlib'
@@ -12,7 +12,9 @@ import { VarintReader } from '../../core/backups/varints.ts'
 const MAX_UNPACKED_SIZE = 2 ** 31 - 1
 const KEY_TAG = 0x0a
 
-/** A server names this file in its error once a snapshot has passed the check of its sealed checksums. */
+/**
+ * A dummy file name. If it appears in the server's error, the snapshot's sealed checksums were verified successfully.
+ */
 export const SEAL_CHECK_PASSED = 'plenum-seal-check'
 
 export interface RaftSnapshot {
@@ -37,15 +39,18 @@ export async function readRaftSnapshot(archive: Buffer, name: string): Promise<R
   const [meta, state, sums, sealedSums] = ['meta.json', 'state.bin', 'SHA256SUMS', 'SHA256SUMS.sealed'].map((file) =>
     files.get(file),
   )
-  if (!meta || !state || !sums || !sealedSums || files.size > 4) throw damaged('does not have the expected files')
+  if (!meta || !state || !sums || !sealedSums || files.size > 4) throw damaged('does not contain the expected files')
   const lines = sums.toString().trim().split('\n').sort()
   if (lines.join() !== sumLines(meta, state).sort().join()) throw damaged('does not match its checksums')
   const entries = entriesOf(state)
-  if (entries === undefined || sizeIn(meta) !== state.length) throw damaged('has a malformed state')
+  if (entries === undefined || sizeIn(meta) !== state.length) throw damaged('has a malformed state.bin')
   return { meta, state, sealedSums, entries }
 }
 
-/** It has no sealed checksums, so it has to be forced on a server. */
+/**
+ * Returns a copy of the snapshot without the matching keys. The copy has no sealed checksums, so it needs a forced
+ * restore.
+ */
 export function copyWithout(snapshot: RaftSnapshot, isLeftOut: (key: string) => boolean): Promise<Buffer> {
   const kept = snapshot.entries.filter(({ key }) => !isLeftOut(key))
   const state = Buffer.concat(kept.map(({ start, end }) => snapshot.state.subarray(start, end)))
@@ -58,8 +63,8 @@ export function copyWithout(snapshot: RaftSnapshot, isLeftOut: (key: string) => 
 }
 
 /**
- * A copy that a server checks and never restores. It verifies the sealed checksums first, which are the original ones,
- * and then fails on the plain ones, which list only `SEAL_CHECK_PASSED`.
+ * Returns a copy that a server verifies but never restores. The server first verifies the original sealed checksums,
+ * and then fails on the plain checksums, which list only `SEAL_CHECK_PASSED`.
  */
 export function copyForSealCheck({ meta, state, sealedSums }: RaftSnapshot): Promise<Buffer> {
   const sums = Buffer.from(`${'0'.repeat(64)}  ${SEAL_CHECK_PASSED}\n`)
@@ -91,7 +96,7 @@ function entriesOf(state: Buffer): RaftSnapshot['entries'] | undefined {
   return entries
 }
 
-/** Without compression, because the values are encrypted and the copy stays on this machine. */
+/** Packs the files without compression, because the values are encrypted and the copy stays on this machine. */
 function pack(files: Readonly<Record<string, Buffer>>): Promise<Buffer> {
   const parts = Object.entries(files).flatMap(([name, content]) => [
     fileHeader({ name, size: content.length }, 0),

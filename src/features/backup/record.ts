@@ -1,4 +1,7 @@
-/** Keeps the record of backups in Vault. A Vault that takes no writes needs its backup most, so that is only a warning. */
+/**
+ * Maintains the record of backups in Vault. A failed write is only a warning, because a backup matters most when Vault
+ * is rejecting writes.
+ */
 import { VaultError } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { warn } from '../../core/runtime/observer.ts'
@@ -8,15 +11,19 @@ import { type Dated, isInFuture, newestFirst } from '../../core/backups/order.ts
 import { type BackupState, changeBackupState, stateWrittenAt } from '../../core/backups/state.ts'
 import type { Backup } from '../../core/backups/stored.ts'
 
-/** `proven` is the newest backup in the place that is proven, whole and correctly dated. */
+/**
+ * The event to record. In 'taken', `proven` is the destination's newest backup that is intact, correctly dated and
+ * verified by a restore test.
+ */
 type Outcome =
   | { readonly kind: 'taken'; readonly proven: Backup | undefined }
   | { readonly kind: 'proven' }
   | { readonly kind: 'failed'; readonly code: string }
 
 /**
- * Writes the record again, unchanged, and returns it with the server's time of that write. A snapshot that has this write
- * has all earlier ones. There is no time if Vault refuses it, which `record` then reports.
+ * Rewrites the record unchanged, and returns it with the server's timestamp for that write. A snapshot that contains
+ * this write also contains all earlier writes. `markedAt` is undefined if Vault rejects the write, which `record`
+ * reports later.
  */
 export async function mark({ client, hub }: Session): Promise<{ state: BackupState; markedAt: number | undefined }> {
   let state: BackupState = {}
@@ -42,7 +49,7 @@ export async function record(
     if (!(error instanceof VaultError || error instanceof BackupError)) throw error
     warn(
       observer,
-      `Vault has no record of ${backup.name} as ${outcome.kind}: ${error.message}`,
+      `could not record in Vault that ${backup.name} ${{ taken: 'was taken', proven: 'passed its restore test', failed: 'failed its restore test' }[outcome.kind]}: ${error.message}`,
       undefined,
       'backup-unrecorded',
     )

@@ -1,8 +1,8 @@
 /**
- * Restores everything into the nodes of an environment.
+ * Restores a whole backup into the nodes of an environment.
  *
- * Invariant: nodes that somebody else has initialised lose nothing unless `replace` is set, the backup has opened in a
- * scratch server, and what they hold is backed up.
+ * Invariant: nodes that were not initialised by this restore are overwritten only if `replace` is set, the backup has
+ * opened in a scratch server, and their current data has been backed up.
  */
 import { type InitialKeys, sealStatus, staticToken } from '../../vault/index.ts'
 import {
@@ -37,8 +37,9 @@ import { BackupError } from '../../core/backups/errors.ts'
 import { sealKeyIdOf } from '../../core/backups/archive.ts'
 import { sealKeyFile } from '../../core/cluster/description.ts'
 
-const OLD_CREDENTIALS = "shares, passwords and credentials are those of the backup's time"
-const AFTER_A_BREAK = 'if `plenum cluster status` shows a node that stays behind after this break, restart all nodes'
+const OLD_CREDENTIALS = 'key shares, passwords and credentials are now as they were when the backup was taken'
+const AFTER_A_BREAK =
+  'the restore was interrupted earlier: if `plenum cluster status` shows a node that does not catch up, restart all nodes'
 
 export async function isInitialised(hub: OpenHub, options: RestoreBackupOptions): Promise<boolean> {
   return (await readNodeStates(await findCluster(hub, options))).some(({ state }) => state !== 'uninitialised')
@@ -53,9 +54,13 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
   const begun = isEmpty || given.replace === true ? undefined : readFirstKeys(hub, snapshot)
   const isInUse = !isEmpty && begun === undefined
   if (isInUse && given.replace !== true)
-    throw new CommandError('backup-target-in-use', `${cluster.endpoint.address} is initialised; nothing was changed`, {
-      hint: '--replace with --recipient backs it up and replaces everything; --entry ID brings back one entry',
-    })
+    throw new CommandError(
+      'backup-target-in-use',
+      `${cluster.endpoint.address} is already initialised; nothing was changed`,
+      {
+        hint: 'pass --replace and --recipient to back up and replace all its data, or --entry ID to restore one entry',
+      },
+    )
   const options = backup.seal.type === 'shamir' ? { ...given, shares: await sharesOf(hub, backup, given) } : given
   if (isInUse) return replace(cluster, fetched, options)
   const notes = [OLD_CREDENTIALS, ...(await warnOfActiveEngines(fetched, undefined, options))]
@@ -74,7 +79,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
     warn(
       options.observer,
       'the restore is not finished',
-      'run it again; for another seal key, first empty the storage of the nodes',
+      'run the restore again; to use a different seal key, first clear the storage of the nodes',
     )
     throw error
   }
@@ -83,27 +88,35 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
   return { outcome: 'restored', name, notes: begun === undefined ? notes : [...notes, AFTER_A_BREAK] }
 }
 
-/** Returns whether no node is initialised. Every node has to answer, because a silent one may hold a cluster. */
+/**
+ * Checks that the nodes are compatible with the backup, and returns true if none is initialised. Every node must
+ * respond, because an unreachable node may hold an existing cluster.
+ */
 async function requireFit(cluster: FoundCluster, { backup }: Fetched): Promise<boolean> {
   const nodes = await readNodeStates(cluster)
   refuseAny(problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
   for (const { address, seal } of nodes) {
     if ((seal?.storageType === 'raft') !== (backup.server === 'raft'))
-      throw new CommandError('backup-foreign', `${backup.name} is of another kind of server than ${address}`, {
-        hint: 'restore it into a server of its kind; `plenum promote` then moves the entries',
-      })
+      throw new CommandError(
+        'backup-foreign',
+        `${backup.name} was taken from a different kind of server than ${address}`,
+        {
+          hint: 'restore it into the kind of server it was taken from, then move the entries with `plenum promote`',
+        },
+      )
     if (seal?.type !== backup.seal.type)
       throw new BackupError(
         'backup-foreign',
-        `${backup.name} needs a ${backup.seal.type} seal, and ${address} has ${seal?.type}`,
+        `${backup.name} needs a ${backup.seal.type} seal, but ${address} uses ${seal?.type}`,
       )
   }
   return nodes.every(({ state }) => state === 'uninitialised')
 }
 
 /**
- * The static seal finds a key by its ID, so it refuses the right key under another one. The nodes would say that only
- * once they are initialised, and would then have to be emptied.
+ * Checks that the nodes use the same seal key ID as the backup. The static seal looks up keys by ID, so it rejects the
+ * right key under a different ID. The nodes would report this only after initialisation, and would then have to be
+ * wiped.
  */
 async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot }: Fetched): Promise<void> {
   if (described?.seal.kind !== 'static') return
@@ -113,16 +126,17 @@ async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot 
   const file = sealKeyFile(id)
   throw new CommandError(
     'backup-foreign',
-    `${backup.name} needs seal key ${id}, and the nodes have their key as number ${seal.keyId}; nothing was changed`,
+    `${backup.name} needs the seal key with ID ${id}, but the nodes use ID ${seal.keyId}; nothing was changed`,
     {
-      hint: `copy the backup's seal key to ${shown(path)}/${file}, and set "keyId": "${id}" and "keyFile": "${file}" in cluster.json there. Then run \`plenum cluster config\`, restart the nodes with their new files, and restore again`,
+      hint: `copy the backup's seal key to ${shown(path)}/${file}, and set "keyId": "${id}" and "keyFile": "${file}" in that folder's cluster.json. Then run \`plenum cluster config\`, restart the nodes with their new files, and restore again`,
     },
   )
 }
 
 /**
- * Unseals the nodes that still have their first keys, and tells how many got the snapshot in an earlier run. A leader that
- * died during its restore may have it alone, and is cut off from the others until they get it too.
+ * Unseals the nodes that still use their initial keys, and returns how many nodes received the snapshot in an earlier
+ * run. A leader that crashed during a restore may be the only node with the snapshot, and cannot talk to the others
+ * until they receive it too.
  */
 async function whoHasIt(
   cluster: FoundCluster,
@@ -157,14 +171,14 @@ async function replace(cluster: FoundCluster, fetched: Fetched, options: Restore
   const recipients = await recipientsOf(options)
   const place = placeOf(hub, options)
   const steps = [
-    `back up what is there to ${place.address}`,
-    `replace ALL of it, also what is not this hub's, by ${name}`,
+    `back up the current data to ${place.address}`,
+    `replace ALL data in Vault with ${name}, including data that does not belong to this hub`,
   ]
   return withClient(connect(hub, { as: 'operator', endpoint }), async (client) => {
     const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
     const notes = [OLD_CREDENTIALS, ...(await warnOfActiveEngines(fetched, await enginesOf(session), options))]
     if ((await sealStatus(client, signal)).clusterId !== fetched.backup.origin)
-      warn(observer, `${name} is of another cluster than the one that it would replace`)
+      warn(observer, `${name} was taken from a different cluster than the one it would replace`)
     if (!(await options.approve(steps, endpoint.address))) return { outcome: 'declined', name, notes: [] }
     await withScratch(session, fetched, options, async () => undefined)
     const { backup: before } = await save(session, place, recipients, await listDescribed(hub, options), true)

@@ -1,8 +1,11 @@
 /**
- * Brings one entry back from a backup, with its history, as new versions in the running Vault.
+ * Restores one entry and its history from a backup, as new versions in the running Vault.
  *
- * Invariants: `max_versions` is raised first, so no present version drops out. Each write names the version before it.
- * The marks of an existing entry stay, so apply, import and sync take the value for a person's and leave it alone.
+ * Invariants:
+ * - `max_versions` is raised first, so no current version is evicted.
+ * - Each write uses check-and-set against the previous version.
+ * - An existing entry keeps its marks, so apply, import and sync treat the value as a manual edit and do not overwrite
+ *   it.
  */
 import { expiryWarning, inheritedSettings, saveRecords, syncCopies, writeHistory } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
@@ -79,11 +82,11 @@ async function restore(
   const first = versionOf(entry) + 1
   const steps = wanted.map(
     ({ version, createdAt }, at) =>
-      `write version ${version} of ${new Date(createdAt).toISOString()} as version ${first + at}`,
+      `write version ${version} from ${new Date(createdAt).toISOString()} as version ${first + at}`,
   )
   const expiry = expiryWarning(kvState(entry.path, entry.stored), kvState(old.path, old.stored))
   if (expiry !== undefined) warn(session.observer, expiry)
-  const head = `restore ${titleOf(entry)} from ${name}, and keep all its present versions`
+  const head = `restore ${titleOf(entry)} from ${name}, keeping all its current versions`
   if (!(await options.approve([head, ...steps], session.endpoint.address)))
     return { outcome: 'declined', name, notes: [] }
   const current = isLive(entry.stored) ? present.at(-1)?.data : undefined
@@ -94,7 +97,7 @@ async function restore(
   return { outcome: 'restored', name, versions, notes }
 }
 
-/** Those that are not deleted, the oldest first. */
+/** Returns the entry's versions with their digests, oldest first. Deleted versions are skipped. */
 async function digestedVersions(
   { client, mount, signal }: Session,
   { path, stored }: Entry,
@@ -104,7 +107,10 @@ async function digestedVersions(
   return found.map((one) => ({ ...one, digest: fingerprint(one.data, key) }))
 }
 
-/** Ctrl-C does not stop this halfway, where an old value is the newest. */
+/**
+ * Writes the restored versions. Ignores Ctrl-C, because stopping halfway would leave an old value as the newest
+ * version.
+ */
 async function writeVersions(
   session: Session,
   { entry, current }: { readonly entry: Entry; readonly current: Version['data'] | undefined },
@@ -137,8 +143,8 @@ async function writeVersions(
     if (isBegun || isLostAnswer(error))
       warn(
         session.observer,
-        `${titleOf(entry)} may have one of its older values now`,
-        'run the command again to finish it',
+        `the current value of ${titleOf(entry)} may now be one of its older values`,
+        'run the command again to finish the restore',
       )
     else onUntouched()
     throw error
@@ -148,15 +154,15 @@ async function writeVersions(
 async function finishCopies(session: Session, entry: Entry): Promise<string[]> {
   const { client, hub } = session
   const left = await syncCopies(authoredMount(session, client), hub.name, await withStoredCopies(session, entry))
-  return left.map((path) => `the copy at ${visible(path)} stays as it is, because somebody else wrote it`)
+  return left.map((path) => `the copy at ${visible(path)} was not updated, because someone else wrote it`)
 }
 
 function notesOn(session: Session, entry: Entry, old: Entry, saved: readonly Version[]): string[] {
   const deleted = (old.stored?.versions ?? []).filter(({ version }) => !saved.some((one) => one.version === version))
-  const notes = deleted.map(({ version }) => `version ${version} is deleted in the backup, and was left out`)
+  const notes = deleted.map(({ version }) => `skipped version ${version}, which is marked as deleted in the backup`)
   if (entry.declared?.external !== true)
-    notes.push('no file was changed: `plenum plan` shows whether plenum.yaml agrees')
+    notes.push('no files were changed: run `plenum plan` to see whether the entry still matches plenum.yaml')
   if (isLive(entry.stored))
-    notes.push(`\`plenum restore ${nameOf(session, entry)} ${versionOf(entry)}\` takes this back`)
+    notes.push(`to undo this, run \`plenum restore ${nameOf(session, entry)} ${versionOf(entry)}\``)
   return notes
 }

@@ -5,33 +5,36 @@ import type { Coverage } from './model/coverage.ts'
 import type { StoredBackupOptions } from './find.ts'
 
 export interface RestoreBackupOptions extends StoredBackupOptions {
-  /** An id, or `variable:id`. Default: everything. */
+  /** The single entry to restore, as `id` or `variable:id`. Default: restore everything. */
   readonly entry?: string | undefined
-  /** Allows a Vault that is initialised. A cluster is first backed up for `recipient`. */
+  /** Allow replacing an initialised Vault. A cluster is backed up first, encrypted for `recipient`. */
   readonly replace?: boolean | undefined
   readonly recipient?: readonly string[] | undefined
-  /** Accept that what was revoked, removed or retired after the backup works again. Default false. */
+  /**
+   * Do not repeat the revocations, removals and retirements made after the backup, so their targets work again. Default
+   * false.
+   */
   readonly leaveOpen?: boolean | undefined
-  /** Asked before anything is changed, and again before anything is shut out. */
+  /** Asks for confirmation. Called before anything is changed, and again before revocations are repeated. */
   readonly approve: (steps: readonly string[], address: string) => Promise<boolean>
 }
 
 export interface ShutOut {
-  /** `role:ci was revoked` */
+  /** A description of the event, such as `role:ci was revoked`. */
   readonly what: string
-  /** `left open` is what `leaveOpen` asks for. */
+  /** `left open` means that the event was deliberately not repeated, because of `leaveOpen`. */
   readonly state: 'shut out' | 'open' | 'left open'
-  /** Why it is open. */
+  /** The reason why the state is `open`. */
   readonly reason: string | null
 }
 
 export interface AfterRestore {
   readonly revocationLog: Coverage
-  /** What was revoked, removed or retired after the backup, and came back with it. */
+  /** The items that were revoked, removed or retired after the backup, and that the restore reinstated. */
   readonly shutOut: readonly ShutOut[]
-  /** The restored entries with a rotate rule, tested at their providers. */
+  /** The results of testing restored entries that have a rotate rule against their providers. */
   readonly rotated: readonly LoginCheck[]
-  /** Why the restore has to be run again. Null if it is finished. */
+  /** Why the restore must be run again. Null if it is finished. */
   readonly unfinished: string | null
 }
 
@@ -40,15 +43,15 @@ export interface BackupRestored extends Partial<AfterRestore> {
   readonly outcome: 'restored' | 'unchanged' | 'declined'
   /** The backup's name. */
   readonly name: string
-  /** The backup or the folder that holds what was replaced. */
+  /** The backup or folder that contains the replaced data. */
   readonly before?: string | undefined
-  /** When one entry is restored, this has each version's number in the backup and its number now. */
+  /** When a single entry is restored: each version's number in the backup (`was`) and its new number (`is`). */
   readonly versions?: readonly { readonly was: number; readonly is: number }[]
-  /** What is left to know or to do. */
+  /** Notes and follow-up steps for the user. */
   readonly notes: readonly string[]
 }
 
-/** The result of replacing a store, with what `finishRestore` carries over from it. */
+/** The result of replacing a store, plus the digests that `finishRestore` merges into the restored Vault. */
 export interface Replaced extends BackupRestored {
   readonly digests?: RevokedRecords | undefined
 }

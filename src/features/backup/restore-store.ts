@@ -1,6 +1,6 @@
 /**
- * Restores the store of `plenum up`. The new one is built beside the old one, and takes its place only after the key
- * file has opened the backup. The old one stays, under another name.
+ * Restores the embedded store of `plenum up`. The new store is built next to the old one, and replaces it only after
+ * the key file has unsealed the backup. The old store is renamed, not deleted.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { basename } from 'node:path'
@@ -32,26 +32,29 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
   const { backup, snapshot } = fetched
   const { run } = hub
   if (backup.server !== 'plenum')
-    throw new BackupError('backup-foreign', `${backup.name} is of a cluster, and ${hub.environment} is embedded`)
+    throw new BackupError(
+      'backup-foreign',
+      `${backup.name} is a backup of a cluster, but ${hub.environment} uses the embedded server`,
+    )
   requireStoreConsent(hub)
   await requireStopped(hub)
   const aside = existsSync(run.vault) ? `${run.vault}.before-${Date.now()}` : undefined
-  // A run that was killed just after the new store took its place has not noted that.
+  // An earlier run may have been killed after it swapped in the new store but before it recorded the swap.
   const earlier = readUnfinishedRestore(hub)
   if (
     aside !== undefined &&
     options.replace !== true &&
     (earlier?.name !== backup.name || earlier.entries !== undefined)
   )
-    throw new CommandError('backup-target-in-use', `${hub.environment} has a store already`, {
-      hint: '--replace moves it aside; --entry ID brings back one entry',
+    throw new CommandError('backup-target-in-use', `${hub.environment} already has a store`, {
+      hint: 'pass --replace to move the current store aside, or --entry ID to restore one entry',
     })
   const keyFile = hub.config.unsealKey(backup.origin)
   const { seal = keyFile } = options
   if (!existsSync(seal))
     throw new CommandError(
       'key-file-missing',
-      `${backup.name} needs its unseal key, and ${shown(seal)} does not exist`,
+      `${backup.name} needs its unseal key, but ${shown(seal)} does not exist`,
       {
         hint: `pass your copy of the key with --seal FILE; on the machine that took the backup it is ~/.config/plenum/unseal/${basename(keyFile)}`,
       },
@@ -61,7 +64,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     return readDeclared(hub, client, options)
   })
   warnIfIncomplete(options.observer, backup.name, declared)
-  const moved = aside === undefined ? [] : [`move the present store to ${shown(aside)}`]
+  const moved = aside === undefined ? [] : [`move the current store to ${shown(aside)}`]
   if (!(await options.approve([...moved, `restore everything from ${backup.name}`], shown(run.vault))))
     return { outcome: 'declined', name: backup.name, notes: [] }
   const key = readKeyFile(seal, backup.origin)
@@ -94,10 +97,10 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     digests,
     notes: [
       port === undefined
-        ? `\`${callFor('up', hub)}\` serves it; the backup records no port, so add --port to keep an earlier one`
-        : `\`${callFor('up', hub)}\` serves it at ${addressAt(port)}, and writes Airflow's settings`,
-      `credentials that the backup does not have no longer work; \`${callFor('up', hub)}\` or \`${callFor('credentials renew', hub)}\` replaces them`,
-      'if `plenum adopt` had wired an airflow.cfg that git ignores, run `plenum adopt --yes`: a new airflow.cfg does not use Vault',
+        ? `run \`${callFor('up', hub)}\` to serve the restored store; the backup records no port, so add --port to reuse the previous one`
+        : `run \`${callFor('up', hub)}\` to serve the restored store at ${addressAt(port)} and write Airflow's settings`,
+      `credentials that are not in the backup no longer work; run \`${callFor('up', hub)}\` or \`${callFor('credentials renew', hub)}\` to replace them`,
+      'if `plenum adopt` had configured a git-ignored airflow.cfg, run `plenum adopt --yes`, because a newly created airflow.cfg does not use Vault',
     ],
   }
 }
@@ -105,7 +108,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
 async function requireStopped(hub: OpenHub): Promise<void> {
   if ((await findRunning(hub.run)) === undefined) return
   throw new CommandError('backup-target-in-use', `the embedded server of ${hub.environment} is running`, {
-    hint: `\`${callFor('down', hub)}\` stops it; --entry ID brings back one entry while it runs`,
+    hint: `stop it with \`${callFor('down', hub)}\`, or pass --entry ID to restore one entry while it runs`,
   })
 }
 

@@ -1,4 +1,7 @@
-/** Proves a backup: restores it in a scratch server, compares that with the running Vault, and records what came of it. */
+/**
+ * Runs a restore test: restores a backup to a scratch server, compares it with the running Vault, and records the
+ * result.
+ */
 import { visible } from '../../base/sensitive/index.ts'
 import { ownFolder } from '../../hub/index.ts'
 import { sealStatus, type VaultClient } from '../../vault/index.ts'
@@ -20,7 +23,7 @@ import { type Backup, writeDescription } from '../../core/backups/stored.ts'
 
 const FAULTS_SHOWN = 10
 
-/** Returns the backup with its `proof`. */
+/** Runs a restore test, and returns the backup with the result in `proof`. */
 export async function proveBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
   requireExistingStore(hub)
   const place = placeOf(hub, options)
@@ -29,7 +32,10 @@ export async function proveBackup(hub: OpenHub, options: StoredBackupOptions): P
   return asBackup(hub, options, async (session) => {
     const { clusterId = origin } = await sealStatus(session.client, session.signal)
     if (clusterId !== origin)
-      throw new BackupError('backup-foreign', `${name} is of another cluster than the one of ${hub.environment}`)
+      throw new BackupError(
+        'backup-foreign',
+        `${name} was taken from a different cluster than the one ${hub.environment} uses`,
+      )
     const fetched = await openBackup(hub, backup, options).catch(async (error: unknown) => {
       if (isFaultOfBackup(error)) await recordFailure(session, place, backup, error)
       throw error
@@ -44,7 +50,7 @@ export async function prove(session: Session, place: Destination, fetched: Fetch
     const proof = await withScratch(session, fetched, keys, async (restored) => {
       const against = (running: VaultClient) => compare(session, backup, restored, running)
       if (session.endpoint.kind !== 'embedded') return against(session.client)
-      // The operator of `plenum up` may not list the whole mount.
+      // The operator's token of `plenum up` cannot list the whole mount, so compare against a copy of the store.
       return (await import('./scratch-store.ts')).withCopyOfStore(session, backup, keys, against)
     })
     await writeDescription(place, { ...backup, proof })
@@ -61,9 +67,9 @@ function isFaultOfBackup(error: unknown): boolean {
 }
 
 async function recordFailure(session: Session, place: Destination, backup: Backup, error: unknown): Promise<void> {
-  warn(session.observer, `${backup.name} stays in ${place.address}, but its proof has failed`)
+  warn(session.observer, `the restore test of ${backup.name} failed; the backup remains in ${place.address}`)
   await record(session, place, backup, { kind: 'failed', code: describeFailure(error).problems[0]?.code ?? 'internal' })
-  // Retention must not go on taking it for the proven one.
+  // Clear the earlier test result, so that retention no longer treats this backup as verified.
   if (isFaultOfBackup(error)) await writeDescription(place, { ...backup, proof: undefined })
 }
 
@@ -74,7 +80,7 @@ async function compare(
   running: VaultClient,
 ): Promise<Backup['proof']> {
   if (markedAt !== undefined && (await stateWrittenAt(restored, hub)) < markedAt)
-    throw new BackupError('backup-differs', `${name} holds an older state than Vault had when it was taken`)
+    throw new BackupError('backup-differs', `${name} contains older data than Vault had when the backup was taken`)
   const sides = { restored, running, mount, ownFolder: ownFolder(hub), before: markedAt ?? takenAt, signal }
   const { faults, ...counts } = await withStep(observer, 'compare', (progress) => compareMounts({ ...sides, progress }))
   if (faults.length === 0) return { at: Date.now(), ...counts }

@@ -24,7 +24,10 @@ export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions)
   return { ...done, ...after, notes: isClusterReady ? [...done.notes, NEXT] : done.notes }
 }
 
-/** The same command has to mean the same backup, although a timer may have taken a newer one since. */
+/**
+ * Returns the name of the backup that an unfinished restore was using. Repeating the command must restore the same
+ * backup, even if a scheduled job has taken a newer one since.
+ */
 function nameToResume(hub: OpenHub, { entry, observer }: RestoreBackupOptions): string | undefined {
   const earlier = readUnfinishedRestore(hub)
   if (earlier === undefined) return undefined
@@ -33,7 +36,11 @@ function nameToResume(hub: OpenHub, { entry, observer }: RestoreBackupOptions): 
       ? earlier.entries === undefined
       : earlier.entries?.some((one) => one === entry || one.endsWith(`:${entry}`)) === true
   if (!isSame) return undefined
-  warn(observer, `resuming the unfinished restore of ${visible(earlier.name)}`, 'to restore another backup, name it')
+  warn(
+    observer,
+    `resuming the unfinished restore of ${visible(earlier.name)}`,
+    'to restore another backup, specify its name',
+  )
   return earlier.name
 }
 
@@ -58,11 +65,11 @@ async function restoreAll(hub: OpenHub, backup: Backup, options: RestoreBackupOp
     return {
       outcome: 'restored',
       name,
-      notes: ['an earlier run had replaced the store; this one only went on from there'],
+      notes: ['an earlier run had already replaced the store, so this run only performed the remaining steps'],
     }
   const fetched = await openBackup(hub, backup, options)
-  if (backup.proof === undefined) warn(options.observer, `${name} was never proven`)
-  // An embedded store is always opened first, and checked against today's plenum.yaml.
+  if (backup.proof === undefined) warn(options.observer, `${name} has not passed a restore test`)
+  // An embedded store gets this check later, when it is opened and compared with the current plenum.yaml.
   if (!isEmbedded(hub)) warnIfIncomplete(options.observer, name, backup.declared)
   return restoreInto(hub, fetched, options)
 }

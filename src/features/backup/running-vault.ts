@@ -1,4 +1,4 @@
-/** Asks the environment's Vault about itself, for commands that also have to work while it is down. */
+/** Queries the state of the environment's Vault, for commands that must also work while Vault is down. */
 import { existsSync } from 'node:fs'
 import { CommandError } from '../../base/findings/failure.ts'
 import { BackupError, reasonOf } from '../../core/backups/errors.ts'
@@ -12,7 +12,7 @@ import { sealStatus } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { openNode } from '../cluster/index.ts'
 
-/** `unknown` says why Vault gave no answer. */
+/** A value from Vault or, in `unknown`, the reason why it is unavailable. */
 export type Answer<T> = { readonly value: T } | { readonly value?: undefined; readonly unknown: string }
 
 const TIMEOUT_MS = 5000
@@ -21,7 +21,11 @@ export function isEmbedded({ target, env }: OpenHub): boolean {
   return target.kind === 'embedded' && !env.get('VAULT_ADDR')
 }
 
-/** Otherwise the work would create an empty store, which a restore then refuses to replace. @throws {CommandError} */
+/**
+ * Fails if the embedded store does not exist. Otherwise the command would create an empty store, which a restore would
+ * then refuse to replace.
+ * @throws {CommandError}
+ */
 export function requireExistingStore(hub: OpenHub): void {
   if (!isEmbedded(hub) || existsSync(hub.run.vault)) return
   requireStoreConsent(hub)
@@ -30,10 +34,10 @@ export function requireExistingStore(hub: OpenHub): void {
   })
 }
 
-/** The ID that backups of this Vault have as their `origin`. Needs no login. */
+/** Returns the ID that backups of this Vault record as their `origin`. Needs no login. */
 export function readOrigin(hub: OpenHub, { observer, signal }: OperationOptions): Promise<Answer<string>> {
   return answerOf(signal, async () => {
-    if (isEmbedded(hub) && !existsSync(hub.run.vault)) return { unknown: 'there is no store' }
+    if (isEmbedded(hub) && !existsSync(hub.run.vault)) return { unknown: 'the store does not exist' }
     const id = isEmbedded(hub)
       ? await withVault({ hub, observer, isLook: true, work: async ({ storeId }) => storeId })
       : await clusterIdOf(hub, signal)
@@ -56,7 +60,7 @@ export function readRecordOfBackups(
   }))
 }
 
-/** Any unsealed node knows it. */
+/** Returns the cluster's ID, which any unsealed node can report. */
 async function clusterIdOf(hub: OpenHub, signal: AbortSignal): Promise<string | undefined> {
   const endpoint = await endpointOf(hub)
   const answers = await Promise.allSettled(
@@ -71,9 +75,9 @@ async function clusterIdOf(hub: OpenHub, signal: AbortSignal): Promise<string | 
   return [...ids][0]
 }
 
-async function answerOf<T>(signal: AbortSignal, ask: () => Promise<Answer<T>>): Promise<Answer<T>> {
+async function answerOf<T>(signal: AbortSignal, query: () => Promise<Answer<T>>): Promise<Answer<T>> {
   try {
-    return await ask()
+    return await query()
   } catch (error) {
     signal.throwIfAborted()
     return { unknown: reasonOf(error) }

@@ -1,9 +1,10 @@
 /**
- * Isolates a scratch server with bubblewrap. It gets a network of its own, and a file system that has only its folder,
- * its seal's files, libraries and CA certificates: a socket elsewhere on this machine is as unreachable as a port.
+ * Isolates a scratch server with bubblewrap. The server gets its own network, and a file system that contains only its
+ * folder, its seal's files, libraries and CA certificates. It therefore cannot reach other ports or Unix sockets on
+ * this machine.
  *
- * Two Unix sockets in its folder cross that boundary. Plenum sends requests through one. The other leads to the transit
- * seal's address, whatever address the server asks for.
+ * Two Unix sockets in its folder cross that boundary. Plenum sends requests through one. The other always connects to
+ * the transit seal's address, whichever address the server requests.
  */
 import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
@@ -15,7 +16,7 @@ import { hostOf } from '../../core/cluster/description.ts'
 import { BRIDGE } from './sandbox-bridge.ts'
 
 export interface SealAccess {
-  /** Absolute paths, which the server may read. */
+  /** Absolute paths of the files that the server may read. */
   readonly files: readonly string[]
   /** The URL of a transit seal. */
   readonly address?: string | undefined
@@ -24,18 +25,18 @@ export interface SealAccess {
 export interface SandboxOptions extends SealAccess {
   readonly program: string
   readonly folder: string
-  /** The server's port in its own network. It also takes the next two. */
+  /** The server's port inside the sandbox's network. The next two ports are also used. */
   readonly port: number
   readonly processEnv: NodeJS.ProcessEnv
   readonly signal: AbortSignal
 }
 
 export interface Sandbox {
-  /** The words that run the program inside. */
+  /** The command line that runs the program inside the sandbox. */
   readonly command: readonly [string, ...string[]]
-  /** Variables that the server needs. */
+  /** Environment variables that the server needs. */
   readonly env: Readonly<Record<string, string>>
-  /** Leads to the server's port. */
+  /** A Unix socket that forwards to the server's port. */
   readonly socketPath: string
   close(): void
 }
@@ -55,17 +56,17 @@ const SYSTEM_PATHS = [
   '/usr/local/share/ca-certificates',
 ]
 
-/** Returns the reason, as a string, if the program cannot run in a sandbox here. */
+/** Sets up a sandbox. If the program cannot be sandboxed on this machine, returns the reason as a string. */
 export async function openSandbox(options: SandboxOptions): Promise<Sandbox | string> {
   const { folder, port, address, processEnv, signal } = options
-  if (process.platform !== 'linux') return 'isolation needs Linux'
+  if (process.platform !== 'linux') return 'sandboxing needs Linux'
   const args = bubblewrapArguments(options)
   const env = { PATH: processEnv['PATH'], HOME: folder }
   const tried = await run('bwrap', [...args, 'version'], { env, stderr: 'pipe', timeoutMs: 60_000, signal })
   if (tried.startError?.code === 'ENOENT') return 'bubblewrap (`bwrap`) is not installed'
   if (tried.failure !== undefined)
     return `${options.program} does not run in bubblewrap (${/^(?:bwrap|\w*Error): .*/m.exec(tried.stderr)?.[0] ?? tried.failure})`
-  // The path of a socket may have only 107 bytes, and TMPDIR can be longer.
+  // A socket path is limited to 107 bytes and TMPDIR can be longer, so address the folder by its descriptor.
   const descriptor = openSync(folder, 'r')
   const shortPath = (name: string): string => `/proc/self/fd/${descriptor}/${name}`
   const relay = address === undefined ? undefined : createServer((client) => relayTo(new URL(address), client))
@@ -86,7 +87,7 @@ function bubblewrapArguments({ program, folder, port, files }: SandboxOptions): 
   const inside = join('/server', basename(program))
   return [
     ['--unshare-net', '--unshare-pid', '--unshare-ipc', '--die-with-parent', '--cap-drop', 'ALL'],
-    // Root may be using the key files of another user.
+    // When running as root, the key files may belong to another user.
     process.getuid?.() === 0 ? ['--cap-add', 'CAP_DAC_OVERRIDE'] : [],
     ['--proc', '/proc', '--dev', '/dev'],
     [...SYSTEM_PATHS, join(dirname(node), '..', 'lib')].flatMap((path) => ['--ro-bind-try', path, path]),
@@ -96,10 +97,13 @@ function bubblewrapArguments({ program, folder, port, files }: SandboxOptions): 
   ].flat()
 }
 
-/** Answers as a SOCKS5 proxy, so that the server keeps the seal's own name for TLS and for the Host header. */
+/**
+ * Relays a connection to the seal. Acts as a SOCKS5 proxy, so that the server still uses the seal's real hostname for
+ * TLS and the Host header.
+ */
 function relayTo(seal: URL, client: Socket): void {
   const port = Number(seal.port || (seal.protocol === 'https:' ? 443 : 80))
-  // The server logs a connection that breaks.
+  // No need to report the error, because the server logs broken connections itself.
   client.on('error', () => client.destroy())
   client.once('data', () => {
     client.write(Buffer.from([5, 0]))

@@ -1,4 +1,4 @@
-/** A private temporary folder, which is removed when the work in it has ended. */
+/** Runs a function in a private temporary folder, and removes the folder afterwards. */
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,9 +1,10 @@
 /**
- * The scratch server for a snapshot of a cluster: one Vault or OpenBao, which knows no peer and ends with this process.
- * Its folder holds the store, encrypted as in production.
+ * The scratch server for a cluster snapshot: a single Vault or OpenBao node that has no peers and exits with this
+ * process. Its folder contains the store, encrypted as in production.
  *
- * Invariant: it changes nothing outside that folder. It runs in a sandbox, or else the snapshot has only passive engines.
- * Either way it gets a copy without audit devices, leases of secrets and the address of the leader.
+ * Invariant: the server changes nothing outside that folder. It runs in a sandbox, unless the snapshot contains only
+ * passive engines. In both cases it gets a copy of the snapshot without audit devices, secret leases or the leader's
+ * address.
  */
 import { join } from 'node:path'
 import { scratchConfig } from '../../core/cluster/server-config.ts'
@@ -50,7 +51,7 @@ export async function withScratchNode<T>(
   const storageKeys = snapshot.entries.map(({ key }) => key)
   const { server, path: program, mismatch } = await chooseProgram(session, backup, storageKeys)
   return inScratchFolder(async (outer) => {
-    // Errors call the server by the name of its folder.
+    // Error messages refer to the server by its folder name.
     const folder = join(outer, 'scratch')
     makePrivateFolder(folder)
     const { seal, env, access } = lendSeal(session, backup, keys, folder)
@@ -58,7 +59,7 @@ export async function withScratchNode<T>(
     const processEnv = session.env.all()
     const isolation =
       access === undefined
-        ? `Plenum cannot tell which addresses the ${backup.seal.type} seal needs`
+        ? `Plenum cannot determine which addresses the ${backup.seal.type} seal needs`
         : await openSandbox({ ...access, program, folder, port, processEnv, signal })
     if (typeof isolation === 'string')
       await requirePassive(session, backup, { keys: storageKeys, program, obstacle: isolation })
@@ -98,12 +99,12 @@ async function restoreCopy(scratch: FoundCluster, fetched: Fetched, original: Ra
 function notServed(name: string, folder: string, error: ProblemsError): BackupError {
   const logged = readText(join(folder, 'logs', 'server.log')).match(/(?<=\[ERROR\] core: ).*/g) ?? []
   const why = [...new Set(logged)].slice(-4).join('; ') || error.message
-  return new BackupError('backup-not-opened', `the scratch server does not serve ${name}: ${why}`, error)
+  return new BackupError('backup-not-opened', `the temporary server failed to serve ${name}: ${why}`, error)
 }
 
 async function scratchAt(session: Session, port: number, socketPath: string | undefined): Promise<FoundCluster> {
   const address = `http://127.0.0.1:${port}`
-  const endpoint = await endpointAt(address, 'the scratch server', { VAULT_NAMESPACE: session.endpoint.namespace })
+  const endpoint = await endpointAt(address, 'the temporary server', { VAULT_NAMESPACE: session.endpoint.namespace })
   const { observer, signal } = session
   return {
     hub: session,
@@ -118,7 +119,10 @@ async function scratchAt(session: Session, port: number, socketPath: string | un
   }
 }
 
-/** The backup's own login, else the credentials of this run if the snapshot knows them, else a root token for shares. */
+/**
+ * Logs in to the scratch server. Tries the login stored in the backup, then this run's credentials, and finally
+ * generates a root token from the key shares.
+ */
 async function enter(
   session: Session,
   scratch: FoundCluster,
@@ -126,14 +130,14 @@ async function enter(
   keys: BackupKeys,
 ): Promise<TokenProvider> {
   const { endpoint, mount } = session
-  const ways = [
+  const logins = [
     ...(login === undefined
       ? []
       : [() => tokensFor(session, { as: 'backup', endpoint: scratch.endpoint, issued: login })]),
     () => tokensFor(session, { as: 'backup', endpoint }),
   ]
-  for (const way of ways) {
-    const tokens = way()
+  for (const tryLogin of logins) {
+    const tokens = tryLogin()
     try {
       await withClient(openClient(scratch.endpoint, tokens), (client) => listSecrets(client, mount, ''))
       return tokens

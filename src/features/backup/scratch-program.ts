@@ -1,4 +1,7 @@
-/** Decides which program opens a snapshot, and whether it may do so without a sandbox. Nothing is downloaded. */
+/**
+ * Chooses the server binary that opens a snapshot, and decides whether it may run without a sandbox. Nothing is
+ * downloaded.
+ */
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { run } from '../../base/system/run.ts'
@@ -12,11 +15,14 @@ import { activeParts, serverOfSnapshot } from './model/snapshot-keys.ts'
 export interface ScratchProgram {
   readonly server: 'vault' | 'openbao'
   readonly path: string
-  /** Set if another server took the snapshot. This program's failure to open it then says nothing about the backup. */
+  /**
+   * Set if the snapshot was taken by a different server product. Builds the error for a failure to open it, which then
+   * does not mean that the backup is bad.
+   */
   readonly mismatch?: (failure: string) => CommandError
 }
 
-/** Prefers the server that took the snapshot. @throws {CommandError} 'backup-no-program' */
+/** Finds a server binary, preferring the product that took the snapshot. @throws {CommandError} 'backup-no-program' */
 export async function chooseProgram(
   session: Session,
   backup: Backup,
@@ -28,15 +34,23 @@ export async function chooseProgram(
   if (matching !== undefined) return { server, path: matching }
   const { reason, hint } = explainMissingProgram(server, env)
   const missing = (more = '') =>
-    new CommandError('backup-no-program', `${backup.name} needs ${serverTitle(server)}, and ${reason}${more}`, { hint })
-  // OpenBao migrates Vault's storage. Nothing migrates it back.
+    new CommandError('backup-no-program', `${backup.name} needs ${serverTitle(server)}, but ${reason}${more}`, { hint })
+  // OpenBao can migrate Vault's storage, but Vault cannot open OpenBao's.
   const other = server === 'vault' ? await findProgram('openbao', env) : undefined
   if (other === undefined) throw missing()
-  warn(session.observer, `${reason}, so OpenBao opens this snapshot of HashiCorp Vault`, hint)
-  return { server: 'openbao', path: other, mismatch: (failure) => missing(`; OpenBao did not open it (${failure})`) }
+  warn(session.observer, `${reason}, so OpenBao is used to open this HashiCorp Vault snapshot`, hint)
+  return {
+    server: 'openbao',
+    path: other,
+    mismatch: (failure) => missing(`; OpenBao could not open the backup (${failure})`),
+  }
 }
 
-/** `obstacle` says why there is no sandbox. @throws {CommandError} 'backup-not-isolated' */
+/**
+ * Fails if the snapshot contains anything that may act on other systems. `obstacle` is the reason why no sandbox is
+ * available.
+ * @throws {CommandError} 'backup-not-isolated'
+ */
 export async function requirePassive(
   session: Session,
   { name }: Backup,
@@ -47,17 +61,20 @@ export async function requirePassive(
   const { stdout } = await run(program, ['version'], { env: { PATH: session.env.get('PATH') }, signal: session.signal })
   if (stdout.includes('+ent')) parts.push("Vault Enterprise's replication, secrets sync and automated snapshots")
   if (parts.length === 0) return
-  const types = engines === undefined ? '; read access to sys/mounts lets Plenum recognise KV version 1' : ''
+  const types =
+    engines === undefined
+      ? '. With read access to sys/mounts, Plenum can also recognise KV version 1 engines as harmless'
+      : ''
   throw new CommandError(
     'backup-not-isolated',
-    `${name} was not opened: a scratch server would run ${visible(parts.join(', '))}, which may change live systems, and it cannot be isolated because ${obstacle}`,
+    `${name} was not opened: a temporary server would run ${visible(parts.join(', '))}, which may change live systems. The server cannot be isolated because ${obstacle}`,
     {
-      hint: `isolation needs Linux, bubblewrap with user namespaces, and a Shamir, static or transit seal; otherwise restore into new nodes on a closed network${types}`,
+      hint: `isolation needs Linux, bubblewrap with user namespaces, and a Shamir, static or transit seal; otherwise, restore into new nodes on an isolated network${types}`,
     },
   )
 }
 
-/** Undefined if this login may not list them. */
+/** Returns the running Vault's secrets engines, or undefined if this login is not allowed to list them. */
 export async function enginesOf({ client, signal }: Session): Promise<Map<string, Engine> | undefined> {
   try {
     return await readEngines(client, signal)

@@ -1,4 +1,7 @@
-/** The seal of a scratch server, and what it needs from outside. The server gets links to key files, never copies. */
+/**
+ * Configures a scratch server's seal, and lists the files and addresses that the seal needs. Key files are symlinked,
+ * never copied.
+ */
 import { existsSync, statSync, symlinkSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import type { ClusterDescription } from '../../core/cluster/description.ts'
@@ -14,10 +17,10 @@ import type { SealAccess } from './sandbox.ts'
 const OF_A_REAL_NODE = ['storage', 'ha_storage', 'listener', 'audit', 'service_registration']
 
 export interface ScratchSeal {
-  /** A string is the text of a `seal` block. */
+  /** The seal's description, or the text of a `seal` block. */
   readonly seal: ClusterDescription['seal'] | string
   readonly env: Readonly<Record<string, string>>
-  /** Undefined if Plenum cannot tell what the seal connects to, as with a cloud KMS. */
+  /** Undefined if Plenum cannot determine what the seal connects to, as with a cloud KMS. */
   readonly access: SealAccess | undefined
 }
 
@@ -28,7 +31,7 @@ export function lendSeal({ hub, environment }: Session, backup: Backup, keys: Ba
   if (keys.seal !== undefined) return sealInFile(keys.seal)
   const described = readClusterFolder({ hub: hub.file, environment, dir: keys.dir })
   const lacking = (what: string) =>
-    new BackupError('backup-locked', `${backup.name} needs its ${type} seal, and ${what} is missing`)
+    new BackupError('backup-locked', `${backup.name} needs its ${type} seal, but ${what} is missing`)
   if (described?.seal.kind !== type) throw lacking("the cluster's folder")
   const { seal, path, nodes } = described
   const home = join(path, nodes[0]?.name ?? '')
@@ -48,18 +51,21 @@ export function lendSeal({ hub, environment }: Session, backup: Backup, keys: Ba
   }
 }
 
-/** A whole configuration would lead the scratch server to the storage, the ports and the peers of a real node. */
+/**
+ * Reads a `seal` block from a file. Rejects a full server configuration, which would point the scratch server at the
+ * storage, ports and peers of a real node.
+ */
 function sealInFile(file: string): ScratchSeal {
   const text = readText(file)
   const blocks = blocksIn(text)
   const keys = new Set(blocks.map(({ key }) => key))
   if (!keys.has('seal') || OF_A_REAL_NODE.some((key) => keys.has(key)))
-    throw new BackupError('backup-locked', `${shown(file)} has to hold the server's seal block, and nothing else`)
+    throw new BackupError('backup-locked', `${shown(file)} must contain only the server's seal block`)
   const [only, ...others] = blocks
   return { seal: text, env: {}, access: only && others.length === 0 ? accessOf(only.value) : undefined }
 }
 
-/** None for a syntax error, whose message could quote a key. */
+/** Parses the HCL blocks. On a syntax error it returns no blocks, because the error message could quote a key. */
 function blocksIn(text: string): readonly SyntaxEntry[] {
   try {
     return parseSyntax(text).entries

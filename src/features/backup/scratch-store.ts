@@ -1,4 +1,4 @@
-/** The scratch server for a snapshot of Plenum's own server: in this process's memory, and listening nowhere. */
+/** The scratch server for a snapshot of Plenum's own server. It runs in this process's memory and opens no listener. */
 import { existsSync } from 'node:fs'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { decodeShare, Quorum, readKeyFile, readStored, startServer } from '../../server/index.ts'
@@ -20,12 +20,12 @@ export async function withScratchStore<T>(
   keys: BackupKeys,
   work: Work<T>,
 ): Promise<T> {
-  const lots: Content[] = []
-  await readSnapshot(new Blob([snapshot]).stream(), async (entries) => void lots.push(entries))
-  return serve(lots.flat(), backup, () => keyOf(hub, backup, keys), work)
+  const batches: Content[] = []
+  await readSnapshot(new Blob([snapshot]).stream(), async (entries) => void batches.push(entries))
+  return serve(batches.flat(), backup, () => keyOf(hub, backup, keys), work)
 }
 
-/** The same for what the embedded store, of which `backup` was taken, holds now. */
+/** Like `withScratchStore`, but serves the current contents of the embedded store that `backup` was taken from. */
 export async function withCopyOfStore<T>(hub: OpenHub, backup: Backup, keys: BackupKeys, work: Work<T>): Promise<T> {
   return serve(await readStored(hub.run.vault), backup, () => keyOf(hub, backup, keys), work)
 }
@@ -44,7 +44,7 @@ function serve<T>(content: Content, backup: Backup, findKey: () => Promise<Buffe
           : error
       }
       const client = openLocally(server, sensitive(await server.core.generateRootToken(key)))
-      // The devices came with the content, and some lead to the logs of the real server.
+      // Disable the audit devices copied with the data, because some write to the real server's logs.
       for (const name of await listAuditDevices(client)) await client.request('DELETE', `sys/audit/${encodePath(name)}`)
       return await work(client)
     } finally {

@@ -1,4 +1,6 @@
-/** Serves a backup to one piece of work, from a server on this machine that is thrown away afterwards. */
+/**
+ * Runs a function against a backup, served by a temporary (scratch) server on this machine that is deleted afterwards.
+ */
 import type { VaultClient } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import type { Fetched } from './find.ts'

@@ -1,4 +1,4 @@
-/** Gives unattended backups a login on a Vault that `plenum cluster harden` did not set up. */
+/** Creates a login for unattended backups on a Vault that `plenum cluster harden` did not set up. */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type AccountOptions, setUpTimerAccount, setUpTimerLogin } from '../../core/credentials/timer-login.ts'
@@ -7,22 +7,28 @@ import { type EntryOptions, inSession } from '../../core/entries/find.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { isConfined, type PlatformLogin } from '../../hub/index.ts'
 
-/** Needs an operator's token, and keeps a secret ID that works. @throws {CommandError | VaultError} */
+/**
+ * Creates the backup role and its credentials, reusing a secret ID that still works. Needs an operator's token.
+ * @throws {CommandError | VaultError}
+ */
 export async function setUpBackup(open: OpenHub, options: EntryOptions): Promise<{ role: string; folder: string }> {
   if (open.target.kind === 'embedded')
-    throw wrongCall('backups of the embedded server need no login', "choose another server's environment with -e")
+    throw wrongCall('backups of the embedded server need no login', 'use -e to select an environment on another server')
   const role = backupTimerRole(open.hub)
   return inSession(open, options, 'change', async (session) => {
     const setUp = () => setUpTimerLogin(open, role, session)
     const folder = await (isConfined(open.target) ? unlessDenied(setUp) : setUp())
     if (folder !== 'hidden') return { role: role.name, folder }
-    throw new CommandError('administrator-needed', `a confined token may not issue credentials of ${role.name}`, {
-      hint: "that role reads other teams' secrets: Vault's administrator runs this, with their token in VAULT_TOKEN",
+    throw new CommandError('administrator-needed', `a confined token cannot issue credentials for ${role.name}`, {
+      hint: "this role can read other teams' secrets: ask Vault's administrator to run this command with their token in VAULT_TOKEN",
     })
   })
 }
 
-/** For a CronJob, which logs in with its service account. Needs an operator's token. @throws {CommandError | VaultError} */
+/**
+ * Creates the backup role for a CronJob, which logs in with its service account. Needs an operator's token.
+ * @throws {CommandError | VaultError}
+ */
 export function setUpBackupAccount(
   open: OpenHub,
   account: PlatformLogin,

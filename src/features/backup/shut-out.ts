@@ -1,4 +1,6 @@
-/** Plans how one event of the revocation log is repeated in a restored Vault, with the steps of the command that made it. */
+/**
+ * Plans how to repeat an event from the revocation log in a restored Vault, using the steps of the original command.
+ */
 import type { Revocation } from '../../core/backups/revocation-events.ts'
 import { endTokensOf } from '../../core/credentials/secret-ids.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
@@ -15,7 +17,10 @@ import { groupRemoval } from '../../core/people/group.ts'
 import { personRemoval } from '../people/index.ts'
 import { revocationSteps } from '../revoke/index.ts'
 
-/** Empty if the restored Vault does not have the thing. No step changes a file, or anything that is not the hub's. */
+/**
+ * Returns the steps that repeat the event, or none if its target does not exist in the restored Vault. The steps never
+ * change files, or anything outside the hub.
+ */
 export async function shutOutSteps(session: Session, event: Revocation): Promise<AccessStep[]> {
   try {
     return (await stepsOf(session, event)).filter(({ says }) => says.length > 0)
@@ -42,7 +47,9 @@ async function stepsOf(session: Session, event: Revocation): Promise<AccessStep[
   }
 }
 
-/** The copies go first, so that a second run still finds the original. */
+/**
+ * Returns the step that deletes an entry. Its copies are deleted first, so that a second run still finds the original.
+ */
 async function entryRemoval(session: Session, name: string): Promise<AccessStep[]> {
   const entry = await entryNamed(session, name)
   if (entry === undefined || !isLive(entry.stored)) return []
@@ -53,10 +60,13 @@ async function entryRemoval(session: Session, name: string): Promise<AccessStep[
     for (const step of copySteps(session, { ...entry, copies }, { kind: 'delete' })) await step()
     await writeSteps(session, entry, { kind: 'delete' }).save()
   }
-  return [{ says: [`delete ${titleOf(entry)}; \`${undo}\` brings it back`], take }]
+  return [{ says: [`delete ${titleOf(entry)} (undo with \`${undo}\`)`], take }]
 }
 
-/** plenum.yaml no longer says whom a removed entry was shared with. */
+/**
+ * Searches every team's folder for copies of the entry, because plenum.yaml no longer lists who a removed entry was
+ * shared with.
+ */
 async function storedCopies({ hub, client, mount, signal }: Session, { kind, id }: Entry): Promise<string[]> {
   const paths = kind === 'secret' ? [] : teamFolders(hub).map((team) => objectPath(hub.vault, kind, id, team))
   const found = await mapBounded(paths, client.pace, async (path) => {
@@ -77,10 +87,10 @@ async function retirement(session: Session, role: string, accessor: string): Pro
     if ((await listSecretIds(client, AUTH_MOUNT, role, signal)).length === 0)
       warn(
         session.observer,
-        `${role.slice(namePrefix(hub).length)} has no secret ID left, and cannot log in: those issued after the backup are gone too`,
-        '`plenum up` issues a new one, and on a cluster `plenum cluster harden`; copy it to where it is used, and restart those processes',
+        `${role.slice(namePrefix(hub).length)} has no secret ID left and cannot log in, because the restore also removed the secret IDs issued after the backup`,
+        'issue a new secret ID with `plenum up` (`plenum cluster harden` on a cluster), copy it to its clients, and restart them',
         'credentials-ending',
       )
   }
-  return [{ says: ['destroy it and its tokens'], take }]
+  return [{ says: ['revoke the secret ID and its tokens'], take }]
 }

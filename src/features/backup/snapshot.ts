@@ -1,7 +1,7 @@
 /**
- * Takes a snapshot, together with a login that will open it. The credentials of a later day are not in the snapshot, and
- * today's must not lie in a backup. So a secret_id is made just before the snapshot and destroyed right after it: it
- * then exists in the snapshot alone.
+ * Takes a snapshot, together with a login for reading it after a restore. Credentials issued later are not in the
+ * snapshot, and live credentials must not be stored in a backup. So a secret ID is created just before the snapshot and
+ * destroyed right after it, which leaves it valid only inside the snapshot.
  */
 import { AUTH_MOUNT } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
@@ -14,7 +14,10 @@ import { isWhole } from '../../core/backups/archive.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { backupRole, SCRATCH_CIDR } from '../../core/backups/policy.ts'
 
-/** Logs in as the role `backup` if its files are on this machine and VAULT_TOKEN is not set; otherwise as the operator. */
+/**
+ * Runs `work` logged in as the `backup` role if its credentials are on this machine and VAULT_TOKEN is not set, and as
+ * the operator otherwise.
+ */
 export function asBackup<T>(
   hub: OpenHub,
   { observer, signal }: EntryOptions,
@@ -47,13 +50,16 @@ export async function takeSnapshot(session: Session): Promise<{ snapshot: Buffer
   try {
     const snapshot = await saveSnapshot(client, signal)
     if (await isWhole(snapshot)) return { snapshot, login }
-    throw new BackupError('backup-damaged', `${endpoint.address} sent a snapshot that is cut off; nothing was stored`)
+    throw new BackupError('backup-damaged', `${endpoint.address} sent a truncated snapshot; nothing was stored`)
   } finally {
     if (login !== undefined) await destroyLogin(session, backupRole(hub), login.accessor)
   }
 }
 
-/** Undefined where Vault has no such role, or this token may not use it. */
+/**
+ * Issues a secret ID for the backup role. Returns undefined if the role does not exist or this token is not allowed to
+ * use it.
+ */
 async function makeLogin({ hub, client }: Session): Promise<(Credentials & { accessor: string }) | undefined> {
   const role = backupRole(hub)
   try {
@@ -70,7 +76,8 @@ async function destroyLogin({ client }: Session, role: string, accessor: string)
   try {
     await destroySecretId(client, AUTH_MOUNT, role, accessor)
   } catch (error) {
-    // A renewal at the same time, or an attempt whose answer was lost, has destroyed it already.
+    // Ignore a missing accessor: a concurrent renewal, or an attempt whose response was lost, has already destroyed the
+    // secret ID.
     if (!(error instanceof VaultError && error.errors.join().includes('failed to find accessor'))) throw error
   }
 }

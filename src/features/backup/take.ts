@@ -1,9 +1,11 @@
 /**
- * `plenum backup`: takes a snapshot, stores it encrypted, proves it when that is due, and removes the oldest.
+ * `plenum backup`: takes a snapshot, stores it encrypted, runs a restore test when one is due, and removes the oldest
+ * backups.
  *
- * Invariant: nothing is removed by a run whose backup or proof has failed, and never a backup of another cluster.
- * Nothing is removed while a restore is unfinished, because its second run needs its backup.
- * A backup whose file is missing or damaged counts neither as kept nor as proven.
+ * Invariants:
+ * - Nothing is removed if this run's backup or restore test fails. Backups of another cluster are never removed.
+ * - Nothing is removed while a restore is unfinished, because its backup is needed to finish it.
+ * - A backup whose file is missing or damaged does not count towards `keep`, and does not count as verified.
  */
 import { existsSync } from 'node:fs'
 import { encryptFor, kindOf, readRecipients, type Recipient } from '../../base/encryption/index.ts'
@@ -36,12 +38,12 @@ import { isProofDue, surplus } from './model/retention.ts'
 import { type Backup, backupName, removeStored, store } from '../../core/backups/stored.ts'
 
 export interface BackupOptions extends BackupPlaceOptions, BackupKeys {
-  /** `age1…`, or files of public age or PGP keys. */
+  /** The keys to encrypt for: `age1…` recipients, or files of public age or PGP keys. */
   readonly recipient?: readonly string[] | undefined
-  /** Default 30; 0 keeps all. */
+  /** The number of backups to keep. Default 30. 0 keeps all. */
   readonly keep?: number | undefined
   readonly prove?: boolean | undefined
-  /** Default 7; 0 proves none. */
+  /** Run a restore test every this many backups. Default 7. 0 disables restore tests. */
   readonly proveEvery?: number | undefined
 }
 
@@ -49,9 +51,9 @@ export interface BackupTaken {
   readonly backup: Backup
   readonly place: string
   readonly removed: readonly string[]
-  /** Those of `removed` that a versioned bucket only hides behind a delete marker. Their data is still stored. */
+  /** The backups in `removed` that a versioned bucket only hides behind a delete marker. Their data is still stored. */
   readonly retained: readonly string[]
-  /** What the backup of an embedded store leaves out. */
+  /** The parts that a backup of an embedded store does not include. */
   readonly notIncluded?: {
     /** The file of the unseal key, which a restore needs. */
     readonly keyFile: string
@@ -67,9 +69,9 @@ export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<
   if (isEmbedded(hub)) checkStore(hub, options.observer)
   if (isEmbedded(hub) && !existsSync(hub.run.vault))
     throw new CommandError('backup-unknown', `${hub.environment} has no store on this machine`, {
-      hint: `choose another environment with -e; \`${callFor('up', hub)}\` makes the store`,
+      hint: `select another environment with -e, or run \`${callFor('up', hub)}\` to create the store`,
     })
-  // Before the login, which a restored Vault may refuse.
+  // Check this before logging in, because a restored Vault may reject the login.
   const isRestoringHere = hasUnfinishedRestore(hub)
   if (isRestoringHere) warnOfRestore(options)
   const listing = await listChecked(hub, options)
@@ -104,7 +106,12 @@ function leftOutOf(hub: OpenHub, { origin }: Backup): Pick<BackupTaken, 'notIncl
 
 function warnOfRestore({ observer }: BackupOptions): void {
   const { message, hint, code } = UNFINISHED_RESTORE
-  warn(observer, message, `${hint}, on the machine that began it; until then no old backup is removed`, code)
+  warn(
+    observer,
+    message,
+    `${hint}, on the machine that started the restore; old backups are not removed until then`,
+    code,
+  )
 }
 
 async function prune(
@@ -130,15 +137,17 @@ async function prune(
 export async function recipientsOf({ recipient = [] }: Pick<BackupOptions, 'recipient'>): Promise<Recipient[]> {
   if (recipient.length === 0)
     throw wrongCall(
-      'a backup is always encrypted, and --recipient says for whom',
-      '`age-keygen -o backup.key` makes a key and prints its recipient; keep the file away from the backups',
+      'missing --recipient: backups are always encrypted, so a public key is required',
+      'run `age-keygen -o backup.key` to create a key and print its recipient; store the key file separately from the backups',
     )
   const recipients = (await Promise.all(recipient.map(readRecipients))).flat()
   kindOf(recipients)
   return recipients
 }
 
-/** `state` is Vault's record before this backup. */
+/**
+ * Takes a snapshot, encrypts it and stores it. The returned `state` is Vault's record of backups from before this one.
+ */
 export async function save(
   session: Session,
   place: Destination,
@@ -149,7 +158,7 @@ export async function save(
   const declared = await readDeclared(session, session.client, session)
   const { state, markedAt } = await mark(session)
   let takenAt = Date.now()
-  // A clock that was set back must not lead to the name of another backup.
+  // Names are derived from the time, so avoid reusing an existing backup's name if the clock was set back.
   while (earlier.some((one) => one.takenAt === takenAt)) takenAt += 1
   const { snapshot, login } = await againAfterLostAnswer(() => takeSnapshot(session))
   const { type, shares, threshold, storageType, clusterId } = await sealStatus(session.client, session.signal)
@@ -161,7 +170,7 @@ export async function save(
     name: backupName(owner, takenAt),
     ...owner,
     takenAt,
-    // The descriptions that could not be fetched may have the highest numbers.
+    // Add `unfetched`, because backups with an unreadable description file may have the highest sequence numbers.
     sequence: nextSequence([...earlier, state.last, state.proven, state.failed]) + unfetched,
     markedAt,
     replaced,
@@ -183,7 +192,10 @@ export async function save(
   return { backup, snapshot, login, state }
 }
 
-/** The backup stands without it, and a restore says up to when the log is complete. */
+/**
+ * Copies the revocation log to the destination. A failure is only a warning: the backup is still valid, and a restore
+ * reports how far the log is complete.
+ */
 async function copyRevocationLog(session: Session, place: Destination, earlier: readonly Backup[]): Promise<void> {
   const { hub, environment, observer, signal } = session
   const gap = (text: string): void => warn(observer, text, undefined, 'revocation-log-gap')
@@ -194,12 +206,15 @@ async function copyRevocationLog(session: Session, place: Destination, earlier: 
       return undefined
     })
   const fromVault = await unlessFailed("Vault's revocation log cannot be read", () => readVaultLog(session))
-  const others = (await unlessFailed('a revocation log cannot be read', async () => readLocalLog(session))) ?? []
+  const others =
+    (await unlessFailed("this machine's revocation log cannot be read", async () => readLocalLog(session))) ?? []
   const was = await unlessFailed('the revocation log was not stored', () =>
     addToStoredLog(place, { hub: hub.name, environment }, { fromVault, others }),
   )
   if (was === 'damaged' || (was === 'missing' && earlier.some(({ sequence }) => sequence !== undefined)))
-    gap(`the revocation log in ${place.address} was ${was}, and is rebuilt from Vault's copy and this machine's`)
+    gap(
+      `the revocation log in ${place.address} was ${was} and has been rebuilt from the copies in Vault and on this machine`,
+    )
 }
 
 async function proveAsked(session: Session, place: Destination, saved: Fetched, keys: BackupKeys): Promise<Backup> {
@@ -217,7 +232,10 @@ async function proveAsked(session: Session, place: Destination, saved: Fetched, 
   }
 }
 
-/** A proof that is merely due asks nobody for shares, and the backup stands without it. */
+/**
+ * Runs a restore test that is due but was not requested. It never prompts for key shares, and only warns if the test
+ * cannot be run.
+ */
 async function proveUnasked(session: Session, place: Destination, saved: Fetched, keys: BackupKeys): Promise<Backup> {
   try {
     return await prove(session, place, saved, { ...keys, observer: { tell: (event) => keys.observer.tell(event) } })

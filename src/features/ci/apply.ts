@@ -1,4 +1,7 @@
-/** The job after the merge: an ordinary apply, signed in as the pipeline, of the newest commit only. */
+/**
+ * The job that runs after a merge: logs in as the pipeline and runs a normal apply, but only for the branch's newest
+ * commit.
+ */
 import { brokenReference, referenceUses } from '../../hub/index.ts'
 import { variablesOf } from './model/files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -20,11 +23,12 @@ export async function applyMerged(open: OpenHub, options: JobOptions): Promise<A
 }
 
 const SET_IN_CI =
-  "set each in the pipeline's environment in CI; write a value that is meant to be empty into plenum.yaml"
+  "set each variable in the pipeline's CI environment; if a value is meant to be empty, write it directly in plenum.yaml"
 
 /**
- * GitHub gives an empty string for a secret that nobody has set, which would remove a password from its connection.
- * GitLab gives none, and a sample among the `env_files` would then replace the password.
+ * Rejects `env` references whose variable is empty or unset. GitHub passes an empty string for an unset secret, which
+ * would remove the password from a connection. GitLab leaves the variable unset, so a sample value from `env_files`
+ * would replace the password.
  */
 function withVariablesChecked(open: OpenHub, project: string | undefined): OpenHub {
   const { hub, env } = open

@@ -1,6 +1,6 @@
 /**
- * Checks that the job after the merge will find the files of `file` references. It has a fresh clone, so a file that
- * git ignores is missing there, unless a step or the runner provides it.
+ * Checks that the apply job will find the files that `file` references point to. The job runs in a fresh clone, so a
+ * git-ignored file is missing unless a step or the runner provides it.
  */
 import { existsSync, realpathSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
@@ -13,7 +13,7 @@ import { placeInRepository, trackedFiles } from './repository.ts'
 
 const CODE = 'pipeline-file'
 const HINT =
-  "commit it, or use an `env` reference if it is secret\nif a step or the runner provides it, write its path in the pipeline's file, for example in a comment"
+  'commit the file, or use an `env` reference if it is secret\nif a step or the runner provides the file, mention its path in the pipeline file, for example in a comment'
 
 interface Options {
   readonly project?: string | undefined
@@ -21,8 +21,8 @@ interface Options {
 }
 
 /**
- * Fails for a file that the branch starts to use or removes. One that the target branch already uses without having it
- * only warns, because its pipeline may work.
+ * Fails if the branch adds a reference to an uncommitted file, or removes a referenced file. If the file was already
+ * referenced but missing on the target branch, this only warns, because the pipeline may provide it.
  * @throws {CommandError}
  */
 export function requireCommittedFiles(
@@ -61,7 +61,7 @@ function uncommittedFiles(open: OpenHub, project: string | undefined): string[] 
   const { root, below } = placeInRepository(open)
   const tracked = trackedFiles(open)
   const fromRoot = (path: string): string => slashed(join(below, relative(hub.folder, path)))
-  // A link counts only if git has both the link and the file that it leads to.
+  // A symlink counts as committed only if git tracks both the link and its target.
   const isCommitted = (path: string): boolean =>
     existsSync(path) &&
     tracked.has(slashed(relative(realpathSync(root), realpathSync(path)))) &&

@@ -1,4 +1,4 @@
-/** The job of a pull request: gathers what `model/preview.ts` compares, and puts the plan into a comment. */
+/** The pull request job: gathers the inputs for `model/preview.ts` and posts the plan as a comment. */
 import { join } from 'node:path'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -36,7 +36,7 @@ export interface BranchOptions extends Omit<JobOptions, 'approle'> {
   readonly offline: boolean
 }
 
-/** Needs no value, and changes nothing. @throws {CommandError | VaultError} */
+/** Plans the branch without reading secret values or changing anything. @throws {CommandError | VaultError} */
 export async function planBranch(hub: OpenHub, options: BranchOptions): Promise<BranchPlan> {
   const { project, offline, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
@@ -46,14 +46,15 @@ export async function planBranch(hub: OpenHub, options: BranchOptions): Promise<
   const base = typeof found === 'string' ? undefined : found
   const revisions = { base, head: hub, project }
   const { added, existing } = refusalsOf(revisions)
-  // Without a usable base, a contested reference may be an old one.
+  // If the target branch's hub is broken, a contested reference may predate this branch, so it only causes a warning.
   const certain = added.filter(({ message }) => found !== 'broken' || message.code !== 'plan-reference-contested')
   for (const { message } of [...existing, ...added.filter((one) => !certain.includes(one))]) {
     const { message: text, ...problem } = problemOf(message)
     observer.tell({ kind: 'warning', text, ...problem })
   }
   if (project === undefined) warnOfUnlisted(hub.hub, observer)
-  // Nobody should be told to pass a refused variable to the apply, or to commit a refused file.
+  // Skip these checks if a reference is rejected: they would tell the user to pass the rejected variable or commit the
+  // rejected file.
   if (certain.length === 0) {
     requireVariablesPassed(hub, project)
     requireCommittedFiles(hub, base, options)
@@ -80,7 +81,11 @@ export async function commentOnRequest(
 ): Promise<void> {
   const { project, offline, observer, signal } = options
   if ((env.get('PLENUM_COMMENT_TOKEN') ?? '') === '') {
-    warn(observer, 'the plan is only in this log', 'PLENUM_COMMENT_TOKEN takes a token that may write comments')
+    warn(
+      observer,
+      'the plan was not posted as a comment, so it appears only in this log',
+      'set PLENUM_COMMENT_TOKEN to a token that can write comments',
+    )
     return
   }
   const text = previewText(plan, { all: false, offline, now: Date.now() })
@@ -99,11 +104,11 @@ function baseOf(open: OpenHub, options: BranchOptions): Revision | 'absent' | 'b
   const text = textWithGaps({ bytes: Buffer.from(bytes) })
   const loaded = loadHub({ file, text, env, files, references: 'unchecked', environment })
   if (loaded.kind === 'hub') return { hub: loaded.hub, env, files }
-  // A refusal would stop the pull request that mends it.
+  // Only warn, because failing would block the pull request that fixes the errors.
   warn(
     options.observer,
-    'the hub of the target branch has errors',
-    'everything counts as new, and no deletion is shown',
+    'the hub on the target branch has errors',
+    'the plan therefore shows everything as new, and shows no deletions',
   )
   return 'broken'
 }
@@ -127,7 +132,10 @@ async function readStored(
   })
 }
 
-/** A workflow of GitHub passes each secret by name. A forgotten one would show only after the merge. */
+/**
+ * Checks that the GitHub workflow passes every referenced variable. A workflow must list each secret by name, and a
+ * missing one would otherwise be noticed only after the merge.
+ */
 function requireVariablesPassed(open: OpenHub, project: string | undefined): void {
   const { hub, environment } = open
   const file = pipelineFile('github', pipelineName(hub, { environment, project }))
@@ -135,7 +143,7 @@ function requireVariablesPassed(open: OpenHub, project: string | undefined): voi
   const words = new Set(text.match(/\w+/g))
   const lacking = variablesOf(hub, project).filter((name) => !words.has(name))
   if (text === '' || lacking.length === 0) return
-  throw new CommandError('pipeline-variable', `${file} does not pass ${lacking.join(', ')} to the apply`, {
-    hint: 'run the command in its first line again, or add each to the `env` of its last step',
+  throw new CommandError('pipeline-variable', `${file} does not pass ${lacking.join(', ')} to the apply job`, {
+    hint: "rerun the command shown in the file's first line, or add each variable to the `env` of its last step",
   })
 }

@@ -1,4 +1,4 @@
-/** Signs a job in to Vault. The token stays in this process: no later step, file or log gets it. */
+/** Logs a CI job in to Vault. The token stays in this process and is never exposed to a later step, file or log. */
 import {
   AUTH_MOUNT,
   boundClaims,
@@ -24,7 +24,7 @@ import { withClient } from '../../vault/with-client.ts'
 export interface JobOptions extends OperationOptions {
   /** Default: the whole hub. */
   readonly project?: string | undefined
-  /** Sign in with PLENUM_ROLE_ID and PLENUM_SECRET_ID. Default: with the job's OIDC token. */
+  /** Log in with PLENUM_ROLE_ID and PLENUM_SECRET_ID. Default: use the job's OIDC token. */
   readonly approle?: boolean | undefined
 }
 
@@ -32,7 +32,10 @@ export function declaredPipeline({ target }: OpenHub, project: string | undefine
   return pipelinesOf(target).find((one) => one.project === project)
 }
 
-/** Whoever calls `enter` closes the client. @throws {CommandError | VaultError} */
+/**
+ * Logs in and runs `work`, which must close every client that it opens with `enter`.
+ * @throws {CommandError | VaultError}
+ */
 export async function signedIn<T>(
   hub: OpenHub,
   job: PipelineJob,
@@ -42,26 +45,26 @@ export async function signedIn<T>(
   refuseFork(hub.env)
   const endpoint = await endpointOf(hub)
   await requireOwnServer(hub, endpoint, { acceptUnknown: true })
-  const token = await withClient(openClient(endpoint, noToken), (door) =>
-    options.approle === true ? withAppRole(door, hub) : withIdentity(door, hub, job, options),
+  const token = await withClient(openClient(endpoint, noToken), (loginClient) =>
+    options.approle === true ? withAppRole(loginClient, hub) : withIdentity(loginClient, hub, job, options),
   )
   const enter = (): VaultClient => openClient(endpoint, staticToken(token))
   try {
     return await work(enter)
   } finally {
-    // The token of a plan is a batch token, which can only expire.
+    // The plan job has a batch token, which cannot be revoked and simply expires.
     if (job === 'apply') await withClient(enter(), (client) => signOut(client, options.observer))
   }
 }
 
-async function withAppRole(door: VaultClient, { env }: OpenHub): Promise<Sensitive<string>> {
-  const read = (name: string) => sensitive(jobVariable(env, name, "set it in the pipeline's environment in CI").trim())
+async function withAppRole(loginClient: VaultClient, { env }: OpenHub): Promise<Sensitive<string>> {
+  const read = (name: string) => sensitive(jobVariable(env, name, "set it in the pipeline's CI environment").trim())
   const [role, secret] = APPROLE_VARIABLES
-  return (await loginAppRole(door, { mount: AUTH_MOUNT, roleId: read(role), secretId: read(secret) })).token
+  return (await loginAppRole(loginClient, { mount: AUTH_MOUNT, roleId: read(role), secretId: read(secret) })).token
 }
 
 async function withIdentity(
-  door: VaultClient,
+  loginClient: VaultClient,
   hub: OpenHub,
   job: PipelineJob,
   { project, signal }: JobOptions,
@@ -72,21 +75,21 @@ async function withIdentity(
       'pipeline-setup',
       `environment ${hub.environment} has no pipeline for ${project ?? 'the whole hub'}`,
       {
-        hint: '`plenum ci github` or `plenum ci gitlab` declares it',
+        hint: 'run `plenum ci github` or `plenum ci gitlab` to declare one',
       },
     )
   const { system, repository, branch, mount = system } = pipeline
   const role = pipelineRole(hub.hub, pipeline, job).name
   const jwt = await identityToken(hub.env, pipelineName(hub.hub, pipeline), signal)
   try {
-    return (await loginPlatform(door, { mount, role, jwt })).token
+    return (await loginPlatform(loginClient, { mount, role, jwt })).token
   } catch (cause) {
     if (!(cause instanceof VaultError) || !['vault-bad-request', 'vault-denied'].includes(cause.code)) throw cause
     const admitted = job === 'plan' ? 'pull requests within' : `the protected branch ${branch} of`
     const mismatches = claimMismatches(jwt, boundClaims(hub.hub, pipeline, job), cause.message)
-    const text = [`Vault does not admit this job as ${role}: ${cause.message}`, ...mismatches].join('; ')
+    const text = [`Vault rejected this job's login as ${role}: ${cause.message}`, ...mismatches].join('; ')
     throw new CommandError('pipeline-refused', text, {
-      hint: `the role is for ${admitted} ${repository}; the operator's \`plenum apply\` creates or updates it\nVault compares claims exactly: check the letter case of \`repository\` and \`branch\` in plenum.yaml`,
+      hint: `the role accepts only jobs from ${admitted} ${repository}; to create or update it, run \`plenum apply\` as the operator\nVault compares claims exactly: check the letter case of \`repository\` and \`branch\` in plenum.yaml`,
       cause,
     })
   }

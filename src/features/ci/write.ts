@@ -1,4 +1,7 @@
-/** Writes the file of a pipeline, and declares in plenum.yaml whom Vault is to admit. Asks no Vault. */
+/**
+ * Writes a pipeline file, and declares in plenum.yaml which repository and branch may log in to Vault. Does not connect
+ * to Vault.
+ */
 import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import {
@@ -24,26 +27,26 @@ import { declaredPipeline } from './sign-in.ts'
 export interface WritePipelineOptions {
   readonly system: Pipeline['system']
   readonly project?: string | undefined
-  /** Default for both: what plenum.yaml declares, else what git knows of `origin`. */
+  /** `repository` and `branch` default to the values in plenum.yaml, or else to those of the `origin` remote. */
   readonly repository?: string | undefined
   readonly branch?: string | undefined
   readonly approle?: boolean | undefined
-  /** Gets the warnings about what the CI system cannot store or isolate. */
+  /** Receives warnings about what the CI system cannot store or isolate. */
   readonly observer?: Observer
-  /** Is asked before a different file is replaced. The old text is kept beside it, as `.before`. */
+  /** Asks for confirmation before an existing file is replaced. The old file is saved with the suffix `.before`. */
   readonly mayReplace: (file: string) => Promise<boolean>
 }
 
 export interface WrittenPipeline {
-  /** Also the name of its environment in CI. */
+  /** The name of the pipeline and of its CI environment. */
   readonly name: string
   readonly branch: string
   readonly written: readonly string[]
-  /** What has to be set in that environment. */
+  /** The secrets that must be set in the CI environment. */
   readonly secrets: readonly string[]
-  /** The JWT method. Null with AppRole. */
+  /** The mount path of the JWT auth method. Null if the pipeline uses AppRole. */
   readonly mount: string | null
-  /** The file that `.gitlab-ci.yml` has yet to include. */
+  /** The pipeline file, if it still needs to be included in `.gitlab-ci.yml`. */
   readonly include: string | null
 }
 
@@ -58,7 +61,7 @@ export async function writePipeline(open: OpenHub, options: WritePipelineOptions
   const { repository = known.repository, branch = known.branch ?? 'main' } = options
   for (const text of folder === '' ? [branch] : [branch, folder])
     if (!isPlainName(text))
-      throw unfit(`${JSON.stringify(text)} cannot stand in a pipeline`, 'use letters, digits and _ . / -')
+      throw unfit(`${JSON.stringify(text)} cannot be used in a pipeline file`, 'use only letters, digits and _ . / -')
   const edits = new FileEdits(open)
   requireTarball(edits.text(join(root, 'package-lock.json')))
   if (!approle) declare(open, edits, project, { system, repository, branch })
@@ -89,25 +92,29 @@ function requireFit(open: OpenHub, { project, approle }: WritePipelineOptions): 
   const { hub, target, environment } = open
   if (target.kind === 'embedded')
     throw unfit(
-      `no runner reaches the embedded server of ${environment}`,
-      'choose an environment with an address: -e prod',
+      `CI runners cannot reach the embedded server of ${environment}`,
+      'select an environment that has an address, for example -e prod',
     )
   if (approle === true && declaredPipeline(open, project) !== undefined)
     throw unfit(
-      'this pipeline is declared to sign in with its own token',
-      `remove ${pipelineKeys(environment, project).join('.')}`,
+      'cannot use --approle: plenum.yaml declares that this pipeline logs in with its OIDC token',
+      `remove ${pipelineKeys(environment, project).join('.')} from plenum.yaml`,
     )
   if (project === undefined) return
   requireProject(hub, project)
-  if (hub.teams !== 'apart') throw unfit('Vault cannot keep a pipeline to one project', 'it needs  teams: apart')
+  if (hub.teams !== 'apart')
+    throw unfit(
+      'Vault cannot restrict a pipeline to one project unless teams are isolated',
+      'set `teams: apart` in plenum.yaml',
+    )
 }
 
 function requireDistinctSecrets(system: Pipeline['system'], variables: readonly string[]): void {
   const [colliding] = collidingNames(system, variables)
   if (colliding !== undefined)
     throw unfit(
-      `${colliding.join(' and ')} would get the same secret on GitHub`,
-      'rename one: GitHub ignores the letter case of secret names, and GITHUB_X is stored as PLENUM_GITHUB_X',
+      `${colliding.join(' and ')} would map to the same secret on GitHub`,
+      'rename one of them: GitHub secret names are case-insensitive, and GITHUB_X is stored as PLENUM_GITHUB_X',
     )
 }
 
@@ -131,8 +138,8 @@ function warnOfLimits(
 function requireTarball(lock: string): void {
   if (/"node_modules\/plenum":\s*\{[^{}]*"resolved":\s*"file:(?!\.\.|\/)[^"]+\.tgz"/.test(lock)) return
   throw unfit(
-    'package-lock.json does not take Plenum from a tarball in this repository',
-    "the name plenum on npm's registry is somebody else's: run `npm pack` in a clone of Plenum, put the file into vendor/,\nand run `npm install --prefix . ./vendor/plenum-*.tgz` in the root of this repository",
+    'package-lock.json does not install Plenum from a tarball in this repository',
+    'the npm package named plenum is unrelated: run `npm pack` in a clone of Plenum, put the file in vendor/,\nand run `npm install --prefix . ./vendor/plenum-*.tgz` in the root of this repository',
   )
 }
 
@@ -143,7 +150,7 @@ function declare(
   wanted: Record<string, string | undefined>,
 ): void {
   if (wanted['repository'] === undefined)
-    throw unfit('git does not know the name of this repository', 'add --repository OWNER/NAME')
+    throw unfit('cannot determine the name of this repository from git', 'pass --repository OWNER/NAME')
   for (const [key, value] of Object.entries(wanted))
     edits.edit(open.hub.file, (text) => setValue(text, [...pipelineKeys(open.environment, project), key], value))
   edits.result()
@@ -160,7 +167,10 @@ async function replacing(
   if (old.replaceAll('\r\n', '\n') === text) return files
   if (old === '') return files.set(path, text)
   if (await mayReplace(shown(path))) return files.set(`${path}.before`, old).set(path, text)
-  throw unfit(`${shown(path)} is there and differs, so nothing was written`, '--yes replaces it, and keeps a copy')
+  throw unfit(
+    `${shown(path)} already exists with different content, so nothing was written`,
+    'pass --yes to replace it and save a copy',
+  )
 }
 
 function unfit(text: string, hint: string): CommandError {

@@ -1,4 +1,4 @@
-/** `plenum cluster check`: reads the files that are named, or those of the cluster's folder, and lints them. */
+/** `plenum cluster check`: lints the specified files, or by default the files in the cluster's folder. */
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { deploymentFiles } from '../../core/cluster/deployment.ts'

@@ -1,6 +1,6 @@
 /**
- * `plenum cluster config`: from what is asked, and what the folder describes already, to the cluster's files. They are
- * planned in memory first. `cluster.json` is written last, so a run that was cut off is finished by the next one.
+ * `plenum cluster config`: generates the cluster's files from the options and the folder's existing description. The
+ * files are planned in memory first. `cluster.json` is written last, so the next run finishes an interrupted one.
  */
 import { chmodSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
@@ -23,15 +23,15 @@ import {
 } from '../../core/cluster/folder.ts'
 import { type GivenFiles, keyFiles } from './key-files.ts'
 
-/** What is left out stays as the folder has it. */
+/** Omitted options keep the values already stored in the cluster's folder. */
 export interface ConfigOptions extends ClusterOptions, GivenFiles {
-  /** `HOST`, `HOST:PORT` or `https://HOST:PORT`, as is `balancer`. */
+  /** The nodes' addresses, each as `HOST`, `HOST:PORT` or `https://HOST:PORT`. `balancer` has the same format. */
   readonly node?: readonly string[] | undefined
   readonly balancer?: string | undefined
   readonly server?: ClusterDescription['server'] | undefined
   readonly compose?: boolean | undefined
   readonly seal?: ClusterDescription['seal']['kind'] | undefined
-  /** `https://HOST:PORT/MOUNT/KEY` */
+  /** The transit seal's key, as `https://HOST:PORT/MOUNT/KEY`. */
   readonly transitKey?: string | undefined
 }
 
@@ -48,7 +48,7 @@ export interface ClusterFiles {
   readonly files: readonly ClusterFile[]
 }
 
-/** The number is the key's ID, which a snapshot records. The first key has none in its name. */
+/** Matches seal key files. The number is the key's ID, which snapshots record. The first key's file has no number. */
 const SEAL_KEY_FILE = /^seal(?:-(\d+))?\.key$/
 const SECRET = /\.(?:key|env|password)$/
 const IGNORED = `# Keys, and what running nodes leave
@@ -62,16 +62,16 @@ data/
 logs/
 `
 
-/** Writes nothing. @throws {CommandError} */
+/** Computes the cluster's files without writing anything. @throws {CommandError} */
 export async function planClusterFiles(options: ConfigOptions): Promise<ClusterFiles> {
   const path = clusterPath(options)
   const before = readDescription(path)
   const ignored = readIfThere(join(path, '.gitignore'))
-  // Seal keys alone are those of a lost cluster, whose backups the new one is to open.
+  // The folder may already contain seal keys, copied from a lost cluster so that the new one can open its backups.
   const present = existsSync(path) ? readdirSync(path) : []
   const isUsed = present.some((name) => !SEAL_KEY_FILE.test(name))
   if (before === undefined && ignored !== IGNORED && isUsed)
-    throw unworkable(`${shown(path)} holds other files, and a cluster needs a folder of its own`)
+    throw unworkable(`${shown(path)} contains other files, but a cluster needs its own folder`)
   const cluster = describe(options, before, present)
   const texts: (readonly [string, string])[] = [
     ['.gitignore', ignored?.includes(IGNORED) === true ? ignored : IGNORED],
@@ -86,7 +86,7 @@ export async function planClusterFiles(options: ConfigOptions): Promise<ClusterF
   return { path, cluster, files }
 }
 
-/** A file that is replaced stays beside the new one, as `NAME.before`. */
+/** Writes the planned files. Each replaced file is saved next to the new one as `NAME.before`. */
 export function writeClusterFiles({ path, cluster, files }: ClusterFiles): void {
   const { seal } = cluster
   makePrivateFolder(path)
@@ -95,7 +95,8 @@ export function writeClusterFiles({ path, cluster, files }: ClusterFiles): void 
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
     if (change === 'replaced') writePrivateFile(`${file}.before`, readText(file))
     if (change !== 'none') writePrivateFile(file, text.reveal())
-    // The image's user is not the owner of what is mounted. On the host, the folder above keeps everybody else out.
+    // The container's user does not own the mounted files, so they must be world-readable. On the host, the private
+    // parent folder protects them.
     const isMounted = cluster.platform === 'compose' && dirname(name) === cluster.nodes[0]?.name
     if (isMounted) chmodSync(dirname(file), 0o755)
     const isKey = SECRET.test(name) || (seal.kind === 'static' && [seal.keyFile, seal.previous?.keyFile].includes(name))
@@ -105,7 +106,10 @@ export function writeClusterFiles({ path, cluster, files }: ClusterFiles): void 
   for (const { name } of cluster.nodes) for (const inner of ['data', 'logs']) makePrivateFolder(join(path, name, inner))
 }
 
-/** After the CA was replaced: adds the new one to the roles' folders on this machine, and returns their names. */
+/**
+ * Adds the new CA to the roles' credential folders on this machine after a CA replacement. Returns the names of the
+ * updated roles.
+ */
 export function trustNewCa(options: ConfigOptions): string[] {
   const hub = options.hub === undefined ? nearestHub() : findHub(options.hub)
   if (hub === undefined) return []
@@ -114,8 +118,9 @@ export function trustNewCa(options: ConfigOptions): string[] {
 }
 
 /**
- * One node that initialises and unseals itself, for a compose file in `composeFolder`: the `services` and `volumes` to
- * add to that file, and the files that they need. Writes nothing; `writeClusterFiles` takes the result.
+ * Plans a single node that initialises and unseals itself, for a Compose file in `composeFolder`. Returns the
+ * `services` and `volumes` to add to that file, and the files that they need. Writes nothing: pass the result to
+ * `writeClusterFiles`.
  */
 export async function planComposeService(
   options: ConfigOptions,
@@ -123,7 +128,7 @@ export async function planComposeService(
 ): Promise<ClusterFiles & ComposeParts> {
   const planned = await planClusterFiles({ ...options, compose: true })
   const [node] = planned.cluster.nodes
-  if (node === undefined) throw new Error('a cluster has a node')
+  if (node === undefined) throw new Error('expected the cluster to have at least one node')
   return { ...planned, ...composeParts(node, `./${relative(composeFolder, planned.path)}`) }
 }
 
@@ -139,7 +144,7 @@ function describe(
     address: addressOf(host),
   })
   const nodes = options.node?.map(nodeAt) ?? before?.nodes ?? (platform === 'compose' ? [nodeAt('127.0.0.1', 0)] : [])
-  if (nodes.length === 0) throw unworkable('name the nodes with --node, once or three times, or choose --compose')
+  if (nodes.length === 0) throw unworkable('no nodes specified: pass --node once or three times, or pass --compose')
   const asked = {
     version: 1,
     server,
@@ -154,34 +159,43 @@ function describe(
   const cluster = workable(asked, unworkable)
   if (before !== undefined) requireSameCluster(before, cluster)
   if (options.newCa === true && (before === undefined || cluster.tls !== 'own'))
-    throw unworkable("--new-ca needs a cluster with Plenum's own CA; replace your own certificates with --tls-from")
+    throw unworkable(
+      '--new-ca needs an existing cluster whose CA Plenum generated; to replace your own certificates, use --tls-from',
+    )
   return options.newSealKey === true ? { ...cluster, seal: nextSeal(before?.seal) } : cluster
 }
 
-/** A node knows two keys. A third before every node has restarted would drop the one that opens the data. */
+/**
+ * Returns the seal with a new key. A node can hold only two keys, so adding a third before every node has restarted
+ * would drop the key that decrypts the data.
+ */
 function nextSeal(seal: ClusterDescription['seal'] | undefined): ClusterDescription['seal'] {
-  if (seal?.kind !== 'static') throw unworkable('--new-seal-key needs a cluster with the static seal')
+  if (seal?.kind !== 'static') throw unworkable('--new-seal-key needs an existing cluster with the static seal')
   const { kind, keyId, keyFile, previous } = seal
   if (previous !== undefined)
-    throw new CommandError('cluster-unworkable', `the seal still has its previous key, ${previous.keyId}`, {
-      hint: `nothing was written; once every node has restarted with key ${keyId}, remove "previous" from cluster.json and run this again`,
-      status: 2,
-    })
+    throw new CommandError(
+      'cluster-unworkable',
+      `cannot add a seal key while the previous key (${previous.keyId}) is still configured`,
+      {
+        hint: `nothing was written; once every node has restarted with key ${keyId}, remove "previous" from cluster.json and run this again`,
+        status: 2,
+      },
+    )
   const next = /^\d{1,9}$/.test(keyId) ? String(Number(keyId) + 1) : `${keyId}-2`
   return { kind, keyId: next, keyFile: sealKeyFile(next), previous: { keyId, keyFile } }
 }
 
-/** Refuses a change with which nodes that have data would not work any more. */
+/** Rejects changes that would break nodes that already have data. */
 function requireSameCluster(before: ClusterDescription, after: ClusterDescription): void {
   const kindOf = ({ server, platform, seal }: ClusterDescription) =>
-    `${server} under ${platform} with the ${seal.kind} seal${seal.kind === 'transit' ? ` of key ${seal.key}` : ''}`
+    `${server} on ${platform} with the ${seal.kind} seal${seal.kind === 'transit' ? ` (key ${seal.key})` : ''}`
   if (kindOf(before) !== kindOf(after))
-    throw unworkable(`the folder is for ${kindOf(before)}, and its nodes could not go on as ${kindOf(after)}`)
+    throw unworkable(`the existing cluster is ${kindOf(before)}, and cannot be changed to ${kindOf(after)}`)
   const isMoved = before.nodes.some((old) =>
     after.nodes.some(({ name, address }) => address === old.address && name !== old.name),
   )
   if (isMoved || after.nodes.length < before.nodes.length)
-    throw unworkable('name all nodes, in the order of cluster.json: each has to keep its name')
+    throw unworkable('list all nodes in the same order as in cluster.json, so that each node keeps its name')
 }
 
 function sealOf(
@@ -193,7 +207,7 @@ function sealOf(
   const kind = seal ?? before?.kind ?? (server === 'vault' ? 'shamir' : 'static')
   if (kind !== 'transit') {
     if ((transitKey ?? transitCa ?? transitTokenFile) !== undefined)
-      throw unworkable('--transit-… needs --seal transit')
+      throw unworkable('the --transit-* options need --seal transit')
     if (kind === before?.kind) return before
     return kind === 'static' ? { kind, ...firstSealKeys(present) } : { kind }
   }
@@ -206,7 +220,7 @@ function sealOf(
   return { kind, address: addressOf(host), mount, key, hasCa }
 }
 
-/** The two newest keys among these files. Without any, the key that will be created. */
+/** Returns the two newest seal keys among the files, or the first key to create if there are none. */
 function firstSealKeys(present: readonly string[]): object {
   const [current = { keyId: '1', keyFile: 'seal.key' }, previous] = present
     .filter((name) => SEAL_KEY_FILE.test(name))
@@ -215,7 +229,7 @@ function firstSealKeys(present: readonly string[]): object {
   return { ...current, ...(previous && { previous }) }
 }
 
-/** A bare host has Vault's port, and a URL that of https. */
+/** Normalizes an address. The default port is 8200 for a bare host, and 443 for a URL. */
 function addressOf(given: string): string {
   const text = given.toLowerCase().replace(/\/$/, '')
   const [url, port] = text.includes('://') ? [text, 443] : [`https://${text}`, 8200]
@@ -224,7 +238,7 @@ function addressOf(given: string): string {
 
 function unworkable(why: string): CommandError {
   return new CommandError('cluster-unworkable', why, {
-    hint: 'nothing was written; see `plenum cluster config --help`, and give another cluster another --dir',
+    hint: 'nothing was written; see `plenum cluster config --help`, and use a different --dir for a separate cluster',
     status: 2,
   })
 }

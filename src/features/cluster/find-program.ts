@@ -1,4 +1,4 @@
-/** Finds the program of HashiCorp Vault or OpenBao on this machine. Only `programForTestCluster` may download one. */
+/** Finds the HashiCorp Vault or OpenBao binary on this machine. Only `programForTestCluster` may download one. */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { findProgram as findOnPath } from '../../base/system/programs.ts'
@@ -24,8 +24,8 @@ export function serverTitle(server: Server): string {
 }
 
 /**
- * The absolute path in the server's variable, else of its command on PATH, else of a download with the pinned checksum.
- * A variable that names a missing file is not overridden.
+ * Returns the absolute path of the server binary. Tries the server's environment variable, then PATH, then a cached
+ * download with the pinned checksum. If the variable points to a missing file, there is no fallback.
  */
 export async function findProgram(server: Server, env: NodeJS.ProcessEnv): Promise<string | undefined> {
   const { command, variable } = PROGRAMS[server]
@@ -34,13 +34,13 @@ export async function findProgram(server: Server, env: NodeJS.ProcessEnv): Promi
   return findOnPath(command, env) ?? (server === 'openbao' ? cachedOpenBao(env) : undefined)
 }
 
-/** Why `findProgram` found nothing, and what to do. */
+/** Explains why `findProgram` found nothing, and how to fix it. */
 export function explainMissingProgram(server: Server, env: NodeJS.ProcessEnv): { reason: string; hint: string } {
   const { title, command, variable, page } = PROGRAMS[server]
   const named = env[variable]
   return {
-    reason: named ? `${variable} names ${named}, which does not exist` : `there is no \`${command}\` on PATH`,
-    hint: `install ${title} from ${page}, and put \`${command}\` on PATH or its path in ${variable}`,
+    reason: named ? `${variable} is set to ${named}, which does not exist` : `\`${command}\` was not found on PATH`,
+    hint: `install ${title} from ${page}, then put \`${command}\` on PATH or set ${variable} to its path`,
   }
 }
 

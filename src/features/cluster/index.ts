@@ -1,4 +1,4 @@
-/** What other features use of `cluster`. */
+/** The parts of `cluster` that other features use. */
 export { planComposeService, writeClusterFiles } from './configure.ts'
 export { explainMissingProgram, findProgram, serverTitle } from './find-program.ts'
 export { memberProblems } from './keys/health.ts'

@@ -1,6 +1,6 @@
 /**
- * `plenum cluster up` and `down`: runs the nodes of a cluster's folder on this machine. A pid file alone proves nothing,
- * because the system uses numbers again: the process must also have been started with this node's file.
+ * `plenum cluster up` and `down`: runs the nodes of a cluster's folder on this machine. PIDs are reused, so a node
+ * counts as running only if the process in its pid file was started with that node's configuration file.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
@@ -34,7 +34,7 @@ export interface LocalClusterOptions extends ClusterOptions, ProcessEnvOptions {
 }
 
 export interface LocalNode extends ClusterNode {
-  /** False if it was running, or stopped, already. */
+  /** False if the node was already running (for `up`) or already stopped (for `down`). */
   readonly changed: boolean
 }
 
@@ -44,13 +44,16 @@ export interface LocalCluster {
   readonly nodes: readonly LocalNode[]
 }
 
-/** Starts the nodes that are down. Without a folder it first writes one for three nodes on loopback. */
+/**
+ * Starts the nodes that are not running. If the cluster's folder does not exist, first creates one with three nodes on
+ * loopback.
+ */
 export async function startRehearsal(options: LocalClusterOptions, observer: Observer): Promise<LocalCluster> {
   const isNew = options.node === undefined && readClusterFolder(options) === undefined
   if (isNew) writeClusterFiles(await planClusterFiles({ ...options, node: await loopbackNodes(3, FIRST_PORT) }))
   const folder = requireClusterFolder(options)
   const chosen = choose(folder, options)
-  // Only a warning: the way back from a lost root token needs a setting that production must not keep.
+  // Only warn, because recovering from a lost root token temporarily needs a setting that the check rejects.
   for (const { message, hint, code } of checkClusterFiles(options).problems) warn(observer, message, hint, code)
   const processEnv = processEnvOf(options)
   const program = await programForTestCluster(folder.server, processEnv, observer)
@@ -67,7 +70,7 @@ export async function startRehearsal(options: LocalClusterOptions, observer: Obs
   return { folder, isNew, nodes: results.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : [])) }
 }
 
-/** The data stays. A leader hands over before it ends. */
+/** Stops the nodes without deleting their data. The leader transfers leadership before it exits. */
 export async function stopRehearsal(options: LocalClusterOptions): Promise<LocalNode[]> {
   const folder = requireClusterFolder(options)
   return Promise.all(
@@ -76,7 +79,7 @@ export async function stopRehearsal(options: LocalClusterOptions): Promise<Local
       if (pid !== undefined) process.kill(pid, 'SIGTERM')
       if (!(await waitUntil({ waitMs: TIMEOUT_MS, intervalMs: 50 }, () => runningPid(folder, node) === undefined)))
         throw new CommandError('down-timeout', `${node.name} did not stop within ${TIMEOUT_MS / 1000} s`, {
-          hint: `\`kill -9 ${pid}\` loses no acknowledged write`,
+          hint: `force it to stop with \`kill -9 ${pid}\`; no acknowledged write will be lost`,
         })
       rmSync(join(homeOf(folder, node), 'server.pid'), { force: true })
       return { ...node, changed: pid !== undefined }
@@ -90,7 +93,7 @@ export async function loopbackNodes(count: number, from: number): Promise<string
   return Array.from({ length: count }, (_, index) => `127.0.0.1:${first + 2 * index}`)
 }
 
-/** Undefined unless Plenum has started the node on this machine, and it still runs. */
+/** Returns the node's PID if Plenum started the node on this machine and it is still running. */
 export function runningPid(folder: ClusterFolder, node: ClusterNode): number | undefined {
   const home = homeOf(folder, node)
   const pid = Number(readIfThere(join(home, 'server.pid')))
@@ -113,14 +116,18 @@ function homeOf({ path }: ClusterFolder, { name }: ClusterNode): string {
 
 function choose({ path, nodes, platform }: ClusterFolder, { node: names }: LocalClusterOptions): ClusterNode[] {
   if (platform === 'compose' || !nodes.every(isOnLoopback))
-    throw new CommandError('cluster-not-local', `the nodes of ${shown(path)} are for ${platform} to start and stop`, {
-      hint: 'rehearse in an environment of its own, such as -e rehearsal',
-    })
+    throw new CommandError(
+      'cluster-not-local',
+      `the nodes in ${shown(path)} must be started and stopped with ${platform}`,
+      {
+        hint: 'use a separate environment for a local test cluster, such as -e rehearsal',
+      },
+    )
   const unknown = names?.find((name) => !nodes.some((node) => node.name === name))
   if (unknown !== undefined)
     throw wrongCall(
       `the cluster has no node ${JSON.stringify(unknown)}`,
-      `it has: ${nodes.map(({ name }) => name).join(', ')}`,
+      `available nodes: ${nodes.map(({ name }) => name).join(', ')}`,
     )
   return nodes.filter(({ name }) => names?.includes(name) ?? true)
 }

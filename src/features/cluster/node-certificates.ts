@@ -1,4 +1,4 @@
-/** The certificates of nodes: issues them with the folder's own authority, and says why clients would refuse one. */
+/** Issues node certificates with the cluster's own CA, and explains why clients would reject a certificate. */
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { type ClusterDescription, type ClusterNode, namesOf } from '../../core/cluster/description.ts'
@@ -11,38 +11,44 @@ export async function issueForNode(
   key: string,
 ): Promise<string> {
   const { issueCertificate } = await import('../../base/system/issue-certificate.ts')
-  // With 127.0.0.1, the `bao` command works on the node's own machine without an address.
+  // Include 127.0.0.1, so that the `bao` command works on the node's own machine without setting an address.
   const names = [...new Set([...namesOf(cluster, node), '127.0.0.1'])]
   const order = { names, commonName: node.name, key, days: 365, now: Date.now(), random: randomBytes }
   return issueCertificate(authority, order)
 }
 
-/** All PEM. Intermediate authorities may follow the certificate. */
+/** A node's TLS files, in PEM format. `certificate` may be followed by intermediate CA certificates. */
 export interface NodeTls {
   readonly certificate: string
   readonly key: string
   readonly ca: string
 }
 
-/** Completes "the certificate …", or is undefined if clients accept it under all of `names`. */
+/**
+ * Returns why clients would reject the certificate, as a phrase that follows "the certificate". Undefined if it is
+ * valid for all of `names`.
+ */
 export function certificateFault({ certificate, key, ca }: NodeTls, names: readonly string[]): string | undefined {
   try {
     const own = new X509Certificate(certificate)
-    if (Date.parse(own.validTo) < Date.now()) return `ended on ${own.validTo}`
-    if (Date.parse(own.validFrom) > Date.now()) return `begins only on ${own.validFrom}`
+    if (Date.parse(own.validTo) < Date.now()) return `expired on ${own.validTo}`
+    if (Date.parse(own.validFrom) > Date.now()) return `is not valid until ${own.validFrom}`
     const lacking = names.find(
       (name) => (isIP(name) === 0 ? own.checkHost(name, { subject: 'never' }) : own.checkIP(name)) === undefined,
     )
-    if (lacking !== undefined) return `does not name ${lacking}`
-    if (!own.checkPrivateKey(createPrivateKey(key))) return 'does not belong to its key'
-    return leadsTo(allIn(certificate), allIn(ca)) ? undefined : 'is not signed by a valid authority of ca.pem'
+    if (lacking !== undefined) return `is not valid for ${lacking}`
+    if (!own.checkPrivateKey(createPrivateKey(key))) return 'does not match its private key'
+    return leadsTo(allIn(certificate), allIn(ca)) ? undefined : 'is not signed by a valid CA in ca.pem'
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error
-    return `or its key is no PEM without a passphrase (${String(error.code)})`
+    return `or its key is not valid, unencrypted PEM (${String(error.code)})`
   }
 }
 
-/** Whether the CA of `ca` that signed `certificate` has also signed `other`. True if none of them signed `certificate`. */
+/**
+ * Checks whether `other` was signed by the same CA in `ca` as `certificate`. Also returns true if no CA in `ca` signed
+ * `certificate`.
+ */
 export function hasSameCa(other: X509Certificate, { certificate, ca }: Omit<NodeTls, 'key'>): boolean {
   const issuer = allIn(ca).find((one) => leadsTo(allIn(certificate), [one]))
   return issuer === undefined || other.verify(issuer.publicKey)

@@ -1,4 +1,4 @@
-/** Starts one Vault or OpenBao process from the `server.hcl` of a folder, and waits until it says that it has started. */
+/** Starts one Vault or OpenBao process from a folder's `server.hcl`, and waits until it logs that it has started. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, createReadStream, fstatSync, openSync } from 'node:fs'
@@ -13,25 +13,33 @@ const TIMEOUT_MS = 90_000
 const STARTED = 'server started!'
 
 export interface NodeStart extends ProcessEnvOptions {
-  /** A path, or the words of a command that takes the program's arguments. */
+  /** The path of the binary, or a command line to which the server's arguments are appended. */
   readonly program: string | readonly string[]
-  /** Absolute. It holds `server.hcl`, is the working directory, and gets `data/`, `logs/` and `server.pid`. */
+  /**
+   * The absolute path of the working directory. It contains `server.hcl`, and `data/`, `logs/` and `server.pid` are
+   * created in it.
+   */
   readonly folder: string
-  /** The node outlives this process. Otherwise it is killed when this process ends, however that ends. */
+  /** If true, the node outlives this process. Otherwise it is killed when this process exits for any reason. */
   readonly detached?: boolean
-  /** The node inherits no other variable but PATH: `BAO_*` and `VAULT_*` would win over its file. */
+  /**
+   * The node's environment variables. Only PATH is inherited, because `BAO_*` and `VAULT_*` would override the
+   * configuration file.
+   */
   readonly env?: Readonly<Record<string, string>>
 }
 
 export interface NodeProcess {
-  /** Kills the node, and resolves when it has ended. */
+  /** Kills the node, and resolves when it has exited. */
   kill(): Promise<void>
 }
 
-/** Becomes the server, and leaves a watcher behind that kills both when standard input closes. */
+/**
+ * A shell script that execs the server, and leaves a background watcher that kills the process group when stdin closes.
+ */
 const TIED = 'exec 3<&0; (cat <&3; kill -9 0) & exec "$@"'
 
-/** @throws {CommandError} with the server's last words if it does not come up */
+/** Starts the node. @throws {CommandError} with the server's last error if it does not start */
 export async function startNode(options: NodeStart): Promise<NodeProcess> {
   const { program, folder, detached = false, env } = options
   for (const name of ['data', 'logs']) makePrivateFolder(join(folder, name))
@@ -57,18 +65,18 @@ export async function startNode(options: NodeStart): Promise<NodeProcess> {
     writePrivateFile(join(folder, 'server.pid'), `${child.pid}\n`)
     const readState = async () => ({
       hasExited: child.exitCode !== null || child.signalCode !== null,
-      said: (await createReadStream(logFile, { start, encoding: 'utf8' }).toArray()).join('').trim(),
+      output: (await createReadStream(logFile, { start, encoding: 'utf8' }).toArray()).join('').trim(),
     })
-    const { hasExited, said } = await waitUntil(
+    const { hasExited, output } = await waitUntil(
       { waitMs: TIMEOUT_MS, intervalMs: 50 },
       readState,
-      (state) => state.hasExited || state.said.includes(STARTED),
+      (state) => state.hasExited || state.output.includes(STARTED),
     )
-    if (hasExited || !said.includes(STARTED)) {
-      const lastError = said.match(/^error.*/gim)?.join(' ') ?? said.split('\n').at(-1)
-      const why = said === '' ? 'it logged nothing, so its disk may be full' : lastError
-      throw new CommandError('cluster-node-not-started', `${basename(folder)} did not come up: ${why}`, {
-        hint: `see ${shown(logFile)}, and run the command again`,
+    if (hasExited || !output.includes(STARTED)) {
+      const lastError = output.match(/^error.*/gim)?.join(' ') ?? output.split('\n').at(-1)
+      const why = output === '' ? 'it logged nothing, so its disk may be full' : lastError
+      throw new CommandError('cluster-node-not-started', `${basename(folder)} failed to start: ${why}`, {
+        hint: `check ${shown(logFile)}, then run the command again`,
       })
     }
   } catch (error) {
@@ -79,7 +87,7 @@ export async function startNode(options: NodeStart): Promise<NodeProcess> {
   return { kill }
 }
 
-/** The argument by which the process of this folder is told from any other. */
+/** Returns the `-config` argument, which also identifies this folder's process among all others. */
 export function configFlag(folder: string): string {
   return `-config=${join(folder, 'server.hcl')}`
 }

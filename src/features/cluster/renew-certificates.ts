@@ -1,6 +1,7 @@
 /**
- * Renews the nodes' certificates, one node at a time. What a node serves is compared with its folder, so no progress is
- * stored and a second run goes on where the first ended. A node keeps its key: one file changes, whole or not at all.
+ * Renews the nodes' certificates, one node at a time. Each node's served certificate is compared with the one in its
+ * folder, so a second run resumes without any stored progress. A node keeps its private key, so only one file changes,
+ * atomically.
  */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
@@ -20,21 +21,21 @@ import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process
 const DAY_MS = 86_400_000
 const RENEW_WITHIN_MS = 60 * DAY_MS
 const COMPLAIN_WITHIN_MS = 14 * DAY_MS
-/** OpenBao looks at its files every 30 s. */
+/** OpenBao checks for new certificate files every 30 s. */
 const TIMEOUT_MS = 60_000
 const DEPLOY_MS = 600_000
 
 export interface CertificateOptions extends ProcessEnvOptions {
   readonly force?: boolean | undefined
-  /** A shell command that brings one node's certificate to its machine. */
+  /** A shell command that copies one node's certificate to its machine. */
   readonly deploy?: string | undefined
-  /** How long a node may take to serve it, in milliseconds. */
+  /** How long to wait for a node to serve its new certificate, in milliseconds. */
   readonly wait?: number | undefined
   readonly signal?: AbortSignal | undefined
 }
 
 export interface RenewedCertificates {
-  /** The nodes that serve the certificate of their folder. */
+  /** The nodes that are serving the certificate in their folder. */
   readonly nodes: { readonly name: string; readonly renewed: boolean; readonly ends: string }[]
   readonly problems: Problem[]
 }
@@ -47,7 +48,7 @@ export async function renewCertificates(
   try {
     for (const node of folder.nodes) await renewNode(folder, node, options, result)
   } catch (error) {
-    // What went wrong with one node is not tried on the others.
+    // Stop at the first failure, so that it is not repeated on the other nodes.
     if (!(error instanceof CommandError)) throw error
     result.problems.push(...describeFailure(error).problems)
   }
@@ -68,33 +69,41 @@ async function renewNode(
   const { fingerprint256: wanted, validTo } = await currentCertificate(folder, node, force)
   const code = 'cluster-certificate-not-served'
   if (served === 'silent') {
-    problems.push({ code, message: `${name} does not answer at ${address}`, hint: 'start it, and run this again' })
+    problems.push({
+      code,
+      message: `${name} is not responding at ${address}`,
+      hint: 'start the node, then run this again',
+    })
     return
   }
   if (served !== wanted) {
     const pid = runningPid(folder, node)
-    const message = `${name} does not serve ${shown(join(home, 'node.pem'))}`
+    const message = `${name} is not serving the certificate ${shown(join(home, 'node.pem'))}`
     if (deploy !== undefined) await runDeploy(deploy, node, home, processEnvOf(options))
     else if (pid !== undefined) process.kill(pid, 'SIGHUP')
     else if (!isOnLoopback(node) && folder.platform !== 'compose') {
-      problems.push({ code, message, hint: 'copy it to the node, or give --deploy a command that does' })
+      problems.push({
+        code,
+        message,
+        hint: 'copy the certificate to the node, or pass --deploy with a command that copies it',
+      })
       return
     }
     const isServed = async () => (await servedBy(folder, node)) === wanted
     if (!(await waitUntil({ waitMs: wait, intervalMs: 200, signal }, isServed)))
-      throw new CommandError(code, message, { hint: 'see its log; the nodes after it were left as they are' })
+      throw new CommandError(code, message, { hint: "check the node's log; the remaining nodes were not changed" })
   }
   const ends = new Date(validTo).toISOString()
   nodes.push({ name, renewed: served !== wanted, ends })
   if (Date.parse(ends) < Date.now() + COMPLAIN_WITHIN_MS)
     problems.push({
       code: 'cluster-certificate-unusable',
-      message: `the certificate of ${name} ends at ${ends}, and is not Plenum's to renew`,
-      hint: 'give a new one to `plenum cluster config --tls-from FOLDER`, and run this again',
+      message: `the certificate of ${name} expires at ${ends}, and Plenum cannot renew it because it is from your own CA`,
+      hint: 'pass a new certificate with `plenum cluster config --tls-from FOLDER`, then run this again',
     })
 }
 
-/** The certificate in the node's folder, issued anew if that is due. */
+/** Returns the certificate in the node's folder, after reissuing it if it is due for renewal. */
 async function currentCertificate(folder: ClusterFolder, node: ClusterNode, force: boolean): Promise<X509Certificate> {
   const file = join(folder.path, node.name, 'node.pem')
   const key = readKept(join(folder.path, node.name, 'node.key'))
@@ -115,7 +124,7 @@ async function currentCertificate(folder: ClusterFolder, node: ClusterNode, forc
   return new X509Certificate(certificate)
 }
 
-/** The fingerprint, or why there is none. */
+/** Returns the fingerprint of the certificate that the node serves, or the reason why it could not be read. */
 async function servedBy({ caFile }: ClusterFolder, { address }: ClusterNode): Promise<string> {
   const served = await servedCertificate(address, { ca: readKept(caFile) })
   return typeof served === 'string' ? served : served.fingerprint256
@@ -131,8 +140,8 @@ async function runDeploy(
   const options = { env, stdout: 'ignore', stderr: 'inherit', timeoutMs: DEPLOY_MS } as const
   const { failure, status, signal, startError } = await run('/bin/sh', ['-c', command], options)
   if (failure === undefined) return
-  const message = `the command of --deploy ended with ${status ?? signal ?? startError?.code} for ${name}`
+  const message = `the --deploy command for ${name} failed with ${status ?? signal ?? startError?.code}`
   throw new CommandError('cluster-certificate-not-served', message, {
-    hint: 'mend it and run this again; the nodes after it were left as they are',
+    hint: 'fix the command and run this again; the remaining nodes were not changed',
   })
 }

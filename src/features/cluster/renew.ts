@@ -1,4 +1,7 @@
-/** `plenum cluster renew`. Certificates come first, because nobody signs in at a node whose certificate has ended. */
+/**
+ * `plenum cluster renew`. Certificates are renewed first, because logging in fails on a node whose certificate has
+ * expired.
+ */
 import { describeFailure, wrongCall } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type CredentialOptions, renewCredentials, type RenewedCredentials } from '../credentials/index.ts'
@@ -14,11 +17,14 @@ export interface Renewal extends RenewedCertificates {
   readonly credentials?: RenewedCredentials
 }
 
-/** A cluster without a folder has credentials alone to renew. A failure of one part does not stop the other. */
+/**
+ * Renews certificates and credentials, or only credentials if the cluster has no folder. A failure in one part does not
+ * stop the other.
+ */
 export async function renewCluster(hub: OpenHub, options: RenewOptions & CredentialOptions): Promise<Renewal> {
   const { only, dir, deploy, force } = options
   if (only === 'credentials' && (deploy ?? force) !== undefined)
-    throw wrongCall('--force and --deploy are for certificates', 'leave them out')
+    throw wrongCall('--force and --deploy apply only to certificates', 'omit them when you pass --only credentials')
   const read = (only ?? dir ?? deploy ?? force) === undefined ? readClusterFolder : requireClusterFolder
   const folder = only === 'credentials' ? undefined : read({ hub: hub.hub.folder, environment: hub.environment, dir })
   const done =

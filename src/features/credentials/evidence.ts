@@ -1,9 +1,10 @@
 /**
- * Decides whether Airflow has let go of a replaced secret-id. Each function gives a reason to keep it, or none. Pure.
+ * Decides whether Airflow has stopped using a replaced secret ID. Each function returns a reason to keep the secret ID,
+ * or undefined. Pure.
  *
- * Silence proves nothing: an idle scheduler holds the old one for weeks, while tasks at its address use the new one. So
- * the processes must show a restart, and the audit log that there were no others. No time of the server is compared
- * with one of this machine.
+ * A lack of recent use proves nothing: an idle scheduler can hold the old secret ID for weeks, while tasks at the same
+ * address use the new one. So the local processes must show a restart, and the audit log must show that there were no
+ * other clients. Server times are never compared with this machine's clock.
  */
 import type { SecretIdInfo } from '../../vault/index.ts'
 import type { AirflowProcess } from './processes.ts'
@@ -19,7 +20,7 @@ export function processGap(
     return `Airflow has not restarted (process ${older.slice(0, 5).join(', ')}${older.length > 5 ? ', …' : ''})`
   return processes.some((one) => one.reads(folder))
     ? undefined
-    : 'no process of Airflow is seen to read the new one on this machine'
+    : 'no Airflow process on this machine appears to use the new secret ID'
 }
 
 export interface Succession {
@@ -28,17 +29,23 @@ export interface Succession {
   readonly current: Pick<SecretIdInfo, 'metadata'>
 }
 
-/** `here` are the addresses of this machine. */
+/**
+ * Returns why the audit logs do not prove that the old secret ID is unused, or undefined if they do. `here` lists this
+ * machine's addresses.
+ */
 export function auditLogGap(
   uses: Uses,
   { role, old, current }: Succession,
   here: readonly string[],
 ): string | undefined {
-  if (uses.since === undefined) return 'no audit log here says who has used it'
-  if (!uses.isWhole || uses.since > old.createdAt) return 'the audit logs here do not cover its whole life'
+  if (uses.since === undefined) return 'no audit log is available to show who has used it'
+  if (!uses.isWhole || uses.since > old.createdAt)
+    return 'the available audit logs do not cover the whole time since it was issued'
   const [before, after] = [uses.of(role, old.metadata), uses.of(role, current.metadata)]
   const far = [...(before?.addresses ?? [])].find((address) => !here.includes(address))
-  if (far !== undefined) return `it was used from ${far || 'an unknown address'}, where Plenum sees no restart`
-  if (after === undefined) return 'nobody has used the new one yet'
-  return before !== undefined && before.last >= after.last ? 'it was used later than the new one' : undefined
+  if (far !== undefined) return `it was used from ${far || 'an unknown address'}, where Plenum cannot detect a restart`
+  if (after === undefined) return 'the new secret ID has not been used yet'
+  return before !== undefined && before.last >= after.last
+    ? 'it was used more recently than the new secret ID'
+    : undefined
 }

@@ -1,4 +1,4 @@
-/** What other features use of `credentials`. */
+/** The parts of `credentials` that other features use. */
 export { credentialsIn, type ListedCredential } from './inventory.ts'
 export { type CredentialOptions, type HeldCredential, readHoldings } from './list.ts'
 export { lockedProblem, readLockedRoles } from './lockout.ts'

@@ -1,4 +1,7 @@
-/** Lists every role, secret-id and certificate of an environment, with owner, age, last use and end. Changes nothing. */
+/**
+ * Lists an environment's roles, secret IDs and certificates, with their owner, age, last use and expiry. Changes
+ * nothing.
+ */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, AUTH_MOUNT, type HubRole, placeOfRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
@@ -17,19 +20,22 @@ import { timerRoles } from '../../core/credentials/timer-roles.ts'
 import { type Issuer, issuerIn } from '../../core/credentials/issuer.ts'
 import { readUses, type Uses } from './uses.ts'
 
-/** Times are Unix ms. They are absent where there is none, or none is known. */
+/** A role, secret ID or certificate. Times are in Unix ms, and are absent if they do not apply or are unknown. */
 export interface ListedCredential extends Partial<Issuer> {
   readonly kind: 'role' | 'secret-id' | 'certificate'
   /** A role's short name. For a certificate: `authority`, `client`, `server` or a node's name. */
   readonly name: string
-  /** The project, or else the hub. */
+  /** The project that owns the credential, or the hub's name if no project does. */
   readonly owner: string
-  /** `missing`: a declared role that Vault lacks. `replaced`: it works, and this machine has its successor. */
+  /**
+   * `missing` is a declared role that does not exist in Vault. `replaced` is a secret ID that still works, but that
+   * this machine has replaced.
+   */
   readonly state: HeldCredential['state'] | 'replaced' | 'missing'
-  /** The folder or file on this machine, or the address that serves it. */
+  /** The credential's folder or file on this machine, or the address that serves the certificate. */
   readonly place?: string | undefined
   readonly accessor?: string | undefined
-  /** Only a role has this: its auth method, and the tokens that it gives. */
+  /** For roles only: the auth method, and the type and TTL of the tokens that the role issues. */
   readonly tokens?: { readonly mount: string; readonly type: string; readonly ttlSeconds: number } | undefined
   readonly createdAt?: number | undefined
   readonly lastUsedAt?: number | undefined
@@ -38,25 +44,28 @@ export interface ListedCredential extends Partial<Issuer> {
 
 export interface CredentialList {
   readonly credentials: readonly ListedCredential[]
-  /** The roles whose secret-ids this token may not list. Of these only the one on this machine is there. */
+  /**
+   * The roles whose secret IDs this token cannot list. For these roles, `credentials` includes only the secret ID on
+   * this machine.
+   */
   readonly hidden: readonly string[]
-  /** Where the audit logs begin. Undefined if none was read. */
+  /** The time of the first audit log record. Undefined if no log was read. */
   readonly logsSince: number | undefined
-  /** The roles that Vault lists as locked out, if this token may see that. */
+  /** The roles that Vault lists as locked out. Empty if this token cannot see lockouts. */
   readonly locked: readonly LockedRole[]
-  /** Lockout may be on, and this token may not see who is locked out. */
+  /** True if lockout may be enabled, but this token cannot see which roles are locked out. */
   readonly isLockoutHidden: boolean
 }
 
 export interface ListCredentialsOptions extends CredentialOptions {
-  /** False leaves the audit logs unread, which may be large. Default true. */
+  /** Set to false to skip reading the audit logs, which may be large. Default true. */
   readonly lastUse?: boolean | undefined
 }
 
 interface Role extends Pick<HubRole, 'name' | 'login'> {
   readonly short: string
   readonly owner: string
-  /** Only a hardened cluster has the roles of timers. */
+  /** True for the role of a scheduled job. Only a hardened cluster has these roles. */
   readonly isTimer?: boolean
 }
 
@@ -125,9 +134,9 @@ const ROLES_AT_ONCE = 8
 async function ofRole(
   role: Role,
   held: Holding | undefined,
-  look: Look,
+  context: Look,
 ): Promise<Pick<CredentialList, 'credentials' | 'hidden'>> {
-  const { client, uses, signal } = look
+  const { client, uses, signal } = context
   const { mount, name } = placeOfRole(role)
   const own = { name: role.short, owner: role.owner }
   const settings = await unlessDenied(() => readRole(client, mount, name, signal).catch(unlessRoleGone))
@@ -157,7 +166,7 @@ async function ofRole(
       : [{ kind: 'secret-id', ...own, state: held.credential.state, place: held.files.folder }]
   const known = all === 'hidden' ? [held?.info ?? []].flat() : all
   return {
-    credentials: [head, ...unknown, ...secretIds(role, known, held, look)],
+    credentials: [head, ...unknown, ...secretIds(role, known, held, context)],
     hidden: all === 'hidden' ? [role.short] : [],
   }
 }
@@ -175,7 +184,7 @@ function secretIds(
     .map((info) => {
       const { accessor, createdAt, expiresAt, metadata } = info
       const isHeld = accessor === held?.info?.accessor
-      const isToldApart = metadata[SERIAL] !== undefined || unmarked === 1
+      const isIdentifiable = metadata[SERIAL] !== undefined || unmarked === 1
       return {
         kind: 'secret-id',
         name: role.short,
@@ -185,7 +194,7 @@ function secretIds(
         accessor,
         ...issuerIn(metadata),
         createdAt,
-        lastUsedAt: isToldApart ? uses?.of(role.name, metadata)?.last : undefined,
+        lastUsedAt: isIdentifiable ? uses?.of(role.name, metadata)?.last : undefined,
         expiresAt,
       }
     })

@@ -1,4 +1,4 @@
-/** Lists the credentials that lie on this machine for an environment, with what its Vault says of each. Changes nothing. */
+/** Lists an environment's credentials that are stored on this machine, with their state in Vault. Changes nothing. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { unlessDenied } from '../../core/apply/index.ts'
@@ -19,49 +19,56 @@ import { requireOwnServer } from '../../core/runtime/own-server.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
 export interface HeldCredential {
-  /** The short name: `airflow`, `ci`, `backup`. */
+  /** The role's short name, such as `airflow`, `ci` or `backup`. */
   readonly role: string
   readonly folder: string
   /**
-   * `ending`: due for renewal. `ended`: expired, destroyed or of another Vault. `hidden`: from this token.
-   * `locked`: Vault refuses its role after failed logins.
+   * - `ending`: due for renewal.
+   * - `ended`: expired, revoked, or issued by another Vault.
+   * - `hidden`: this token cannot look it up.
+   * - `locked`: Vault has locked the role after failed logins.
    */
   readonly state: 'valid' | 'ending' | 'ended' | 'hidden' | 'locked'
-  /** Unix ms. Undefined if it never expires, or Vault does not tell. */
+  /** The expiry in Unix ms. Undefined if the credential never expires, or Vault does not report it. */
   readonly expiresAt: number | undefined
 }
 
 export interface CredentialOptions extends OperationOptions {
-  /** Audit files or their folders. Default: those of the embedded server or the cluster's folder. */
+  /** Audit log files or folders. Default: the logs of the embedded server, or the logs in the cluster's folder. */
   readonly auditLog?: readonly string[] | undefined
-  /** Unix ms. Default: the present. */
+  /** The current time in Unix ms. Default: `Date.now()`. */
   readonly now?: number | undefined
 }
 
 export interface Holding {
   /** The role's name in Vault. */
   readonly name: string
-  /** Undefined for the role of a timer. */
+  /** The role as declared by the hub. Undefined for the role of a scheduled job. */
   readonly declared: HubRole | undefined
   readonly files: CredentialFiles
   readonly credential: HeldCredential
-  /** Undefined if it has ended or is hidden. */
+  /** Vault's details of the secret ID. Undefined if it is no longer valid, or this token cannot look it up. */
   readonly info: SecretIdInfo | undefined
 }
 
-/** The holdings of these roles, or all if none is named. @throws {CommandError} */
+/** Returns the holdings of the specified roles, or all holdings if `roles` is empty. @throws {CommandError} */
 export function chosen(holdings: readonly Holding[], roles: readonly string[]): Holding[] {
   const names = holdings.map(({ credential }) => credential.role)
   const unknown = roles.find((role) => !names.includes(role))
   if (unknown !== undefined)
-    throw new CommandError('credentials-missing', `this machine has no credentials of ${JSON.stringify(unknown)}`, {
-      hint: names.length === 0 ? '`plenum up` issues them' : `it has those of ${names.join(', ')}`,
+    throw new CommandError('credentials-missing', `this machine has no credentials for ${JSON.stringify(unknown)}`, {
+      hint:
+        names.length === 0
+          ? 'run `plenum up` to issue them'
+          : `roles with credentials on this machine: ${names.join(', ')}`,
       status: 2,
     })
   return holdings.filter(({ credential }) => roles.length === 0 || roles.includes(credential.role))
 }
 
-/** Airflow has its secret-id in further files, which a run that was cut short may not have reached. */
+/**
+ * Checks whether any of Airflow's settings files lacks the current secret ID, as can happen after an interrupted run.
+ */
 export function isUndelivered({ declared, files }: Holding): boolean {
   if (declared === undefined || !isReader(declared.purpose)) return false
   const secretId = readCredentials(files)?.secretId.reveal() ?? ''
@@ -76,7 +83,10 @@ export function isUndelivered({ declared, files }: Holding): boolean {
   return !existsSync(files.kwargs) || copies.some(isStale)
 }
 
-/** @throws {CommandError} if VAULT_ADDR leads to another Vault, which must not see these secret-ids. */
+/**
+ * Reads the credentials on this machine and looks them up in Vault.
+ * @throws {CommandError} if VAULT_ADDR points to another Vault, which must not receive these secret IDs.
+ */
 export async function readHoldings(
   hub: OpenHub,
   endpoint: Endpoint,
@@ -103,7 +113,7 @@ export async function readHoldings(
   const found = await mapBounded(places, client.pace, async ({ name, declared, role, files }): Promise<Holding[]> => {
     const held = files && readCredentials(files)
     if (files === undefined || held === undefined) return []
-    // Roles can come from different Vaults, if `up` has run against another one.
+    // Check each role, because its credentials may come from a different Vault if `up` was run against one.
     await requireOwnServer(hub, endpoint, { role: { name, files } })
     const is = (state: HeldCredential['state'], info?: SecretIdInfo): Holding[] => [
       { name, declared, files, info, credential: { role, folder: files.folder, state, expiresAt: info?.expiresAt } },
@@ -117,7 +127,10 @@ export async function readHoldings(
   return found.flat()
 }
 
-/** A secret-id ends with its role, or with the whole auth method. */
+/**
+ * Returns undefined if the error means that the role or its auth method is gone, which also invalidates its secret IDs.
+ * Rethrows other errors.
+ */
 export function unlessRoleGone(error: unknown): undefined {
   if (error instanceof VaultError && /does not exist|no handler for route/.test(error.errors.join())) return undefined
   throw error

@@ -1,6 +1,7 @@
 /**
- * Vault locks a role after a few logins with a retired secret ID, and then refuses its valid ones too. Plenum turns that
- * off on an auth method that it enables. One that was there before is shared, so Plenum only reports its lockout.
+ * Reports AppRole lockouts. Vault locks a role after a few logins with a retired secret ID, and then rejects its valid
+ * secret IDs too. Plenum disables lockout on an auth method that it enables itself. An existing method may be shared,
+ * so Plenum only reports its lockouts.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Problem } from '../../base/findings/failure.ts'
@@ -19,19 +20,21 @@ interface Connected {
 }
 
 export interface LockedRole {
-  /** The short name. */
+  /** The role's short name. */
   readonly role: string
-  /** The command that unlocks it. */
+  /** The command that unlocks the role. */
   readonly unlock: string
 }
 
-/** Empty also if this token may not see who is locked out. */
+/** Returns the locked-out roles. The list is also empty if this token cannot see lockouts. */
 export async function readLockedRoles(hub: OpenHub, at: Connected): Promise<LockedRole[]> {
   const locked = await readLocks(hub, at)
   return locked === 'hidden' ? [] : locked
 }
 
-/** `hidden` if lockout may be on, and this token may not see who is locked out. */
+/**
+ * Returns the locked-out roles, or `hidden` if lockout may be enabled but this token cannot see which roles are locked.
+ */
 export async function readLocks(hub: OpenHub, at: Connected): Promise<LockedRole[] | 'hidden'> {
   const { endpoint, client, signal } = at
   const lockout = await readLockout(endpoint, client, signal)
@@ -53,12 +56,14 @@ export async function readLocks(hub: OpenHub, at: Connected): Promise<LockedRole
 export function lockedProblem({ role, unlock }: LockedRole): Problem {
   return {
     code: 'credentials-locked',
-    message: `Vault lists ${role} as locked out after failed logins: none of its secret IDs works until that expires`,
-    hint: `restart whatever uses a retired secret ID, then run \`${unlock}\` as an administrator`,
+    message: `Vault has locked out ${role} after failed logins: none of its secret IDs will work until the lockout expires`,
+    hint: `restart any client that still uses a retired secret ID, then run \`${unlock}\` as an administrator`,
   }
 }
 
-/** The lines to show before secret IDs of these roles are retired. `names` are the roles' names in Vault. */
+/**
+ * Returns the lockout warning to show before retiring secret IDs of these roles. `names` are the roles' names in Vault.
+ */
 export async function lockoutRisk(
   { endpoint, client, signal }: Connected,
   names: readonly string[],
@@ -66,8 +71,8 @@ export async function lockoutRisk(
   const lockout = names.length === 0 ? undefined : await readLockout(endpoint, client, signal)
   if (lockout === undefined) return []
   return [
-    `auth/${AUTH_MOUNT} may lock a role after logins with a retired secret ID (by default 5, for 15 minutes), and then refuses its NEW one too`,
-    ...[...new Set(names)].map((name) => `  to unlock it: ${unlockCommand(endpoint, lockout, name)}`),
-    `  to prevent it: ${disableLockoutCommand(AUTH_MOUNT)} (as an administrator; it affects every role there)`,
+    `auth/${AUTH_MOUNT} may lock a role after logins with a retired secret ID (by default after 5 attempts, for 15 minutes), and then rejects its NEW secret ID too`,
+    ...[...new Set(names)].map((name) => `  to unlock the role: ${unlockCommand(endpoint, lockout, name)}`),
+    `  to prevent lockouts: ${disableLockoutCommand(AUTH_MOUNT)} (run as an administrator; affects every role of that auth method)`,
   ]
 }

@@ -1,4 +1,7 @@
-/** Finds Airflow's processes on this machine, in Linux's /proc. Elsewhere it finds none, which proves no restart. */
+/**
+ * Finds Airflow's processes on this machine through Linux's /proc. On other systems it finds none, so a restart cannot
+ * be confirmed.
+ */
 import { existsSync, readdirSync } from 'node:fs'
 import { uptime } from 'node:os'
 import { sep } from 'node:path'
@@ -6,9 +9,12 @@ import { readProcFile } from '../../base/system/proc.ts'
 
 export interface AirflowProcess {
   readonly pid: number
-  /** Unix ms, by this machine's clock. */
+  /** The start time in Unix ms, by this machine's clock. */
   readonly startedAt: number
-  /** Whether its settings lead into this folder, and not to a copy. False if they are hidden from this user. */
+  /**
+   * Checks whether the process reads its settings from `folder` itself, not from a copy. False if this user cannot read
+   * the process's environment.
+   */
   reads(folder: string): boolean
 }
 
@@ -31,7 +37,7 @@ export function airflowProcesses(pids: readonly number[] = allPids()): AirflowPr
   })
 }
 
-/** None where the first process is hidden, because then those of other users are too. */
+/** Lists all PIDs. Returns none if PID 1 is hidden, because other users' processes are then hidden too. */
 function allPids(): number[] {
   return existsSync('/proc/1/stat') ? readdirSync('/proc').map(Number).filter(Number.isInteger) : []
 }

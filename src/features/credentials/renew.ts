@@ -1,6 +1,7 @@
 /**
- * Replaces the credentials on this machine that have ended or soon will. A replaced secret-id keeps working until
- * it is retired or expires, so no reader fails. One that the token may not replace does not stop the others.
+ * Replaces the credentials on this machine that are no longer valid or expire soon. A replaced secret ID keeps working
+ * until it is retired or expires, so no client fails. If the token cannot replace one credential, the others are still
+ * renewed.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { accessOf, readersOf, TIMER } from '../../hub/index.ts'
@@ -22,29 +23,32 @@ import { type Endpoint, endpointOf, isDeclared } from '../../core/runtime/endpoi
 import { pendingProblem, readPending } from '../../core/credentials/pending-revocations.ts'
 
 export interface RenewCredentialsOptions extends EvidenceOptions {
-  /** Only these, by their short names. Without `due` and `olderThan` they are replaced now. */
+  /** Renew only these roles, by short name. Without `due` or `olderThan`, they are renewed immediately. */
   readonly roles?: readonly string[] | undefined
-  /** Also replace what ends within so many milliseconds. */
+  /** Also replace secret IDs that expire within this many milliseconds. */
   readonly due?: number | undefined
-  /** Also replace what is older than so many milliseconds. */
+  /** Also replace secret IDs that are older than this many milliseconds. */
   readonly olderThan?: number | undefined
 }
 
-/** Short role names. */
+/** The result of a renewal, as lists of short role names. */
 export interface RenewedCredentials extends Retirement {
   readonly issued: readonly string[]
   readonly kept: readonly string[]
-  /** The token may not see or replace these, or they are revoked. A warning has said what to do. */
+  /**
+   * The roles that are revoked, or whose credentials the token cannot see or replace. Each was reported in a warning
+   * with a fix.
+   */
   readonly denied: readonly string[]
 }
 
 const AS_OPERATOR = "run this with an operator's token, or after `plenum login --admin`"
 
 function byHand({ target, run, environment }: OpenHub): string {
-  if (target.kind === 'embedded') return '`plenum down`, then `plenum up` issues new ones'
+  if (target.kind === 'embedded') return 'run `plenum down`, then `plenum up` to issue new credentials'
   return readCredentials(run.credentials(environment, TIMER.renew)) === undefined
     ? AS_OPERATOR
-    : 'run `plenum login --admin`, then `plenum cluster harden`: it renews all, and tells the timer of new roles'
+    : "run `plenum login --admin`, then `plenum cluster harden`, which renews all credentials and updates the scheduled job's access to new roles"
 }
 
 /** @throws {CommandError | VaultError} */
@@ -73,12 +77,12 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
         const revoking = pending.find((one) => one.roles.includes(name))
         if (revoking !== undefined) {
           const { message, hint, code } = pendingProblem(revoking)
-          deny(`${role} gets no new credentials, because ${message}`, hint, code)
+          deny(`cannot issue new credentials for ${role}, because ${message}`, hint, code)
           continue
         }
         if (info === undefined && (await isRoleRevoked(client, name, signal))) {
-          const hint = '`plenum revoke` says from when that can be lifted'
-          deny(`${role} is revoked, and gets no new credentials`, hint, 'revocation-in-force')
+          const hint = 'run `plenum revoke` to see when the revocation can be lifted'
+          deny(`cannot issue new credentials for ${role}, because it is revoked`, hint, 'revocation-in-force')
           continue
         }
         if (info !== undefined)
@@ -94,11 +98,11 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           ))
         if (fresh === 'hidden') {
           const hint = credential.state === 'valid' ? AS_OPERATOR : byHand(hub)
-          deny(`this token may not renew the credentials in ${shown(folder)}`, hint)
+          deny(`this token is not allowed to renew the credentials in ${shown(folder)}`, hint)
           continue
         }
         if (!fresh && info === undefined) {
-          deny(`${role} gets no new secret-id while it is revoked`, 'lift the revocation first')
+          deny(`cannot issue a new secret ID for ${role} while it is revoked`, 'lift the revocation first')
           continue
         }
         if (declared !== undefined && isUndelivered(holding))
@@ -107,7 +111,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           for (const reader of readersOf(accessOf(hub.hub, hub.target))) deliverPageLogin(hub, reader)
         if (info !== undefined && !fresh) settled.push(holding)
         if (info !== undefined && fresh && hasOtherReaders(holding))
-          justReplaced.push({ role, why: 'running readers keep it' })
+          justReplaced.push({ role, why: 'running clients still use it' })
         result[fresh ? 'issued' : 'kept'].push(role)
       }
       warnOfManagedChanges(hub, observer)
@@ -117,7 +121,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
   })
 }
 
-/** A port-forward in VAULT_ADDR must not become Airflow's address. */
+/** Returns the endpoint to write into Airflow's settings. Ignores an undeclared VAULT_ADDR, such as a port-forward. */
 async function airflowEndpoint(hub: OpenHub, endpoint: Endpoint): Promise<Endpoint> {
   return isDeclared(hub, endpoint) ? endpoint : endpointOf(hub, { ...hub.env.all(), VAULT_ADDR: undefined })
 }
@@ -129,7 +133,7 @@ function isDue({ info }: Holding, { roles = [], due, olderThan }: RenewCredentia
 
 function explainRefusal(hub: OpenHub, cause: unknown): never {
   if (!(cause instanceof VaultError) || (cause.status !== 400 && cause.status !== 403)) throw cause
-  throw new CommandError('cluster-sign-in', `no credentials can be renewed: ${cause.message}`, {
+  throw new CommandError('cluster-sign-in', `cannot renew credentials: ${cause.message}`, {
     hint: byHand(hub),
     cause,
   })

@@ -1,4 +1,7 @@
-/** Destroys chosen secret IDs, wherever they were issued, and revokes their tokens. The role's others keep working. */
+/**
+ * Destroys selected secret IDs, wherever they were issued, and revokes their tokens. The role's other secret IDs keep
+ * working.
+ */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { isoMinute } from '../../base/text/time.ts'
 import { revokeTokens, script } from '../../core/admin/shell.ts'
@@ -16,12 +19,15 @@ import { type CredentialOptions, readHoldings } from './list.ts'
 import { lockoutRisk } from './lockout.ts'
 import { readUses } from './uses.ts'
 
-/** A secret ID has to match all that is given. */
+/** Selects secret IDs. A secret ID must match every field that is set. */
 export interface SecretIdChoice {
-  /** Short names. */
+  /** Short role names. */
   readonly roles?: readonly string[] | undefined
   readonly accessors?: readonly string[] | undefined
-  /** As `listCredentials` has it, with or without its kind; `unknown` for those without a record. */
+  /**
+   * The issuer as reported by `listCredentials`, with or without its kind prefix. `unknown` matches secret IDs with no
+   * recorded issuer.
+   */
   readonly issuer?: string | undefined
   readonly machine?: string | undefined
 }
@@ -34,7 +40,7 @@ export async function retireSecretIds(
 ): Promise<AccessChanged> {
   const { observer, signal } = options
   if ((choice.accessors?.[0] ?? choice.issuer ?? choice.machine) === undefined)
-    throw wrongCall('no secret ID is chosen', 'give an accessor, an issuer or a machine')
+    throw wrongCall('no secret ID was specified', 'specify an accessor, an issuer or a machine')
   return withVault({
     hub,
     observer,
@@ -46,27 +52,33 @@ export async function retireSecretIds(
       const chosen = secretIds.filter((one) => matches(one, choice))
       const isComplete = choice.accessors?.every((accessor) => chosen.some((one) => one.accessor === accessor))
       if (unseen.length > 0 && isComplete !== true)
-        throw new CommandError('vault-denied', `this token may not list the secret IDs of ${unseen.join(', ')}`, {
-          hint: "nothing was changed; run it as the hub's operator",
-        })
-      // What was typed is not repeated: it may be the secret ID itself.
+        throw new CommandError(
+          'vault-denied',
+          `this token is not allowed to list the secret IDs of ${unseen.join(', ')}`,
+          {
+            hint: "nothing was changed; run this command as the hub's operator",
+          },
+        )
+      // Do not echo the input, because the user may have passed the secret ID itself.
       if (chosen.length === 0 || isComplete === false)
-        throw new CommandError('credentials-unknown', 'no such secret ID; nothing was changed', {
-          hint: '`plenum credentials` lists those that are not retired yet, and --json has every accessor',
+        throw new CommandError('credentials-unknown', 'no matching secret ID found; nothing was changed', {
+          hint: 'run `plenum credentials` to list the secret IDs that are not yet retired; add --json to see every accessor',
         })
       const held = (await readHoldings(hub, endpoint, client, options)).map(({ info }) => info?.accessor)
       const uses = await readUses(hub, options)
       const says = chosen.flatMap((one) => {
         const { role, name, accessor, createdAt, metadata, batchSeconds } = one
         const last = uses.of(name, metadata)?.last
-        const used = last === undefined ? 'no use is in the logs here' : `last used ${isoMinute(last)}`
+        const used = last === undefined ? 'no use found in the available audit logs' : `last used ${isoMinute(last)}`
         const isLast = secretIds.every((other) => other.name !== name || chosen.includes(other))
         return [
-          `destroy secret ID ${accessor} of ${role}${batchSeconds === undefined ? ' and its tokens' : ''}, for good`,
+          `permanently revoke secret ID ${accessor} of ${role}${batchSeconds === undefined ? ' and its tokens' : ''}`,
           `  issued ${isoMinute(createdAt)} by ${describeIssuer(one)}; ${used}`,
-          ...(isLast ? [`  ${role} has no other secret ID: whatever signs in as it STOPS WORKING`] : []),
+          ...(isLast
+            ? [`  ${role} has no other secret ID: every client that logs in with this role WILL STOP WORKING`]
+            : []),
           ...(held.includes(accessor)
-            ? [`  this machine uses it: run \`plenum credentials renew ${role}\` first`]
+            ? [`  this machine uses this secret ID: run \`plenum credentials renew ${role}\` first`]
             : []),
           ...(batchSeconds === undefined
             ? []
@@ -77,7 +89,8 @@ export async function retireSecretIds(
       })
       const endTokens = () => unlessDenied(() => endTokensOf(at, chosen))
       const take = async (): Promise<void> => {
-        // Tokens end before, because a second run would not find a destroyed secret ID, and after, for a login in between.
+        // Revoke the tokens twice. Before destroying the secret IDs, because a second run could not find a destroyed
+        // one. Again afterwards, to catch logins in between.
         await endTokens()
         await logRevocation(
           hub,
@@ -87,9 +100,13 @@ export async function retireSecretIds(
         for (const { name, accessor } of chosen) await destroySecretId(client, AUTH_MOUNT, name, accessor, signal)
         if ((await endTokens()) !== 'hidden') return
         if (isConfined(hub.target)) return leaveTokensToAdministrator(hub, chosen)
-        throw new CommandError('revocation-denied', 'destroyed, but this token may not revoke the tokens', {
-          hint: 'they work until they expire; `plenum revoke ROLE`, run as the operator, ends all of a role',
-        })
+        throw new CommandError(
+          'revocation-denied',
+          'the secret IDs were revoked, but this token is not allowed to revoke the tokens issued with them',
+          {
+            hint: "those tokens work until they expire; to revoke all of a role's tokens, run `plenum revoke ROLE` as the operator",
+          },
+        )
       }
       const risk = await lockoutRisk(
         { endpoint, client, signal },
@@ -100,7 +117,11 @@ export async function retireSecretIds(
   })
 }
 
-/** Batch tokens cannot be revoked by anybody. @throws {CommandError} if there may be others */
+/**
+ * Tells the user how Vault's administrator can revoke the remaining tokens. Batch tokens are skipped, because no one
+ * can revoke them.
+ * @throws {CommandError} if service tokens may remain
+ */
 function leaveTokensToAdministrator(hub: OpenHub, chosen: readonly HubSecretId[]): void {
   const marks = chosen
     .filter(({ batchSeconds }) => batchSeconds === undefined)
@@ -111,9 +132,9 @@ function leaveTokensToAdministrator(hub: OpenHub, chosen: readonly HubSecretId[]
   if (marks.length === 0) return
   throw new CommandError(
     'administrator-needed',
-    'destroyed, but the tokens still work: a confined token may not revoke them',
+    'the secret IDs were revoked, but their tokens still work, because a confined token cannot revoke them',
     {
-      hint: `they expire by themselves; to end them now, Vault's administrator runs:\n${script(hub, [revokeTokens('meta', marks)])}`,
+      hint: `the tokens will expire on their own; to revoke them now, ask Vault's administrator to run:\n${script(hub, [revokeTokens('meta', marks)])}`,
     },
   )
 }

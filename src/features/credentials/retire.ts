@@ -1,6 +1,7 @@
 /**
- * Destroys the secret-ids that this machine has replaced: on evidence that their readers have restarted, or on the user's
- * word. Never one that was issued elsewhere, and never before a working successor is in all files.
+ * Destroys the secret IDs that this machine has replaced, either on evidence that their clients have restarted or when
+ * the user confirms it. A secret ID is never destroyed if it was issued elsewhere, or before a working replacement is
+ * in all files.
  */
 import { statSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
@@ -25,18 +26,21 @@ import { readUses, type Uses } from './uses.ts'
 import { isoMinute } from '../../base/text/time.ts'
 
 export interface EvidenceOptions extends CredentialOptions {
-  /** The processes among which Airflow's are looked for. Default: all of this machine. */
+  /** The PIDs to search for Airflow processes. Default: all processes on this machine. */
   readonly pids?: readonly number[] | undefined
 }
 
 export interface Retirement {
-  /** The roles of which a replaced secret-id was destroyed. */
+  /** The roles whose replaced secret ID was destroyed. */
   readonly retired: string[]
-  /** The roles of which one still works, and why it stays. */
+  /** The roles whose replaced secret ID still works, with the reason why it was not destroyed. */
   readonly waiting: { readonly role: string; readonly why: string }[]
 }
 
-/** For holdings whose secret-id works and was not replaced in this run. */
+/**
+ * Destroys replaced secret IDs that are provably no longer used. Pass only holdings whose current secret ID works and
+ * was not issued in this run.
+ */
 export async function retireOnEvidence(
   hub: OpenHub,
   client: VaultClient,
@@ -46,15 +50,15 @@ export async function retireOnEvidence(
   const { pids, signal } = options
   const result: Retirement = { retired: [], waiting: [] }
   let uses: Uses | undefined
-  const doubtOf = async ({ name: role, declared, files, info: current }: Holding, old: SecretIdInfo) => {
+  const reasonToKeep = async ({ name: role, declared, files, info: current }: Holding, old: SecretIdInfo) => {
     if (current === undefined || declared === undefined || !isReader(declared.purpose))
-      return 'Plenum cannot see who still has it'
+      return 'Plenum cannot detect which clients still use it'
     if (hub.target.agent?.ports[shortRoleName(declared)] !== undefined)
-      return 'Plenum cannot see whether each agent has the new one'
+      return 'Plenum cannot detect whether every agent has the new secret ID'
     const [service] = servicesOf(files)
-    if (service !== undefined) return `Plenum cannot see whether ${SERVICE_TITLES[service]} has the new one`
-    const doubt = processGap(airflowProcesses(pids), files.folder, statSync(files.kwargs).mtimeMs)
-    if (doubt !== undefined) return doubt
+    if (service !== undefined) return `Plenum cannot detect whether ${SERVICE_TITLES[service]} has the new secret ID`
+    const reason = processGap(airflowProcesses(pids), files.folder, statSync(files.kwargs).mtimeMs)
+    if (reason !== undefined) return reason
     uses ??= await readUses(hub, options)
     const here = Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address))
     return auditLogGap(uses, { role, old, current }, here)
@@ -63,28 +67,31 @@ export async function retireOnEvidence(
     const { role } = holding.credential
     const replaced = await unlessDenied(() => replacedOf(client, holding, signal))
     if (replaced === 'hidden') {
-      result.waiting.push({ role, why: 'this token may not end it' })
+      result.waiting.push({ role, why: 'this token is not allowed to revoke it' })
       continue
     }
-    const doubts = new Set<string | undefined>()
+    const reasons = new Set<string | undefined>()
     for (const old of replaced) {
-      const doubt = await doubtOf(holding, old)
-      if (doubt === undefined) await destroy(hub, client, [{ holding, old }], options)
-      doubts.add(doubt)
+      const reason = await reasonToKeep(holding, old)
+      if (reason === undefined) await destroy(hub, client, [{ holding, old }], options)
+      reasons.add(reason)
     }
-    for (const why of doubts)
+    for (const why of reasons)
       if (why === undefined) result.retired.push(role)
       else result.waiting.push({ role, why })
   }
   return result
 }
 
-/** The operator's and the timer's secret-ids are read by Plenum alone, and expire. Nobody is reminded of them. */
+/**
+ * Checks whether programs other than Plenum use the credential. The secret IDs of the operator and the renewal job are
+ * used only by Plenum and expire, so they need no reminder to retire them.
+ */
 export function hasOtherReaders({ declared, credential }: Holding): boolean {
   return declared?.purpose.kind !== 'operator' && credential.role !== TIMER.renew
 }
 
-/** `roles` are short names. @throws {CommandError | VaultError} */
+/** Destroys the replaced secret IDs of `roles` (short names) after confirmation. @throws {CommandError | VaultError} */
 export function retireCredentials(
   hub: OpenHub,
   roles: readonly string[],
@@ -104,19 +111,23 @@ export function retireCredentials(
         const { role } = holding.credential
         for (const old of await replacedOf(client, holding, signal)) {
           if (holding.info === undefined || isUndelivered(holding))
-            throw new CommandError('credentials-ending', `the files of ${role} have no new secret-id that works`, {
-              hint: 'run `plenum credentials renew` first, and restart those who read them',
-            })
+            throw new CommandError(
+              'credentials-ending',
+              `the credential files of ${role} do not contain a new, working secret ID`,
+              {
+                hint: 'run `plenum credentials renew` first, and restart the clients that read those files',
+              },
+            )
           uses ??= await readUses(hub, options)
           const last = uses.of(holding.name, old.metadata)?.last
-          const used = last === undefined ? 'no use is in the logs here' : `last used ${isoMinute(last)}`
+          const used = last === undefined ? 'no use found in the available audit logs' : `last used ${isoMinute(last)}`
           retiring.push({ holding, old })
           says.push(
-            `destroy the old secret-id of ${role}, for good (issued ${isoMinute(old.createdAt)}, ${used})`,
-            '  whoever still has it fails at the next login, until restarted with the new one',
+            `permanently revoke the old secret ID of ${role} (issued ${isoMinute(old.createdAt)}, ${used})`,
+            '  clients that still use it will fail at their next login, until they are restarted with the new secret ID',
             ...servicesOf(holding.files).map(
               (service) =>
-                `  ${SERVICE_TITLES[service]} has it until the new settings are loaded: a restart is not enough`,
+                `  ${SERVICE_TITLES[service]} uses the old secret ID until you load the new settings: a restart is not enough`,
             ),
           )
         }
@@ -136,7 +147,10 @@ export function retireCredentials(
   })
 }
 
-/** Those of other machines, and those of this one that a restore has brought back. */
+/**
+ * Warns about the role's other secret IDs that still work, such as those of other machines or those that a restore
+ * reinstated.
+ */
 async function warnOfOthers(
   client: VaultClient,
   { name, info, credential: { role } }: Holding,
@@ -146,8 +160,8 @@ async function warnOfOthers(
   if (all === 'hidden')
     return warn(
       observer,
-      `${role} may have other secret IDs: this token may not list them`,
-      "an operator's token lists them all",
+      `${role} may have other secret IDs, but this token is not allowed to list them`,
+      "use an operator's token to list them all",
       'credentials-remaining',
     )
   for (const { accessor, createdAt, metadata } of all ?? [])
@@ -155,15 +169,15 @@ async function warnOfOthers(
       warn(
         observer,
         `another secret ID of ${role} still works, issued ${isoMinute(createdAt)} by ${describeIssuer(issuerIn(metadata))}`,
-        `if nobody should have it, run \`plenum credentials retire --accessor ${accessor}\``,
+        `if it is no longer needed, run \`plenum credentials retire --accessor ${accessor}\``,
         'credentials-remaining',
       )
 }
 
-/** Those that still work. The record forgets the others. */
+/** Returns the replaced secret IDs that still work, and removes the others from the local record. */
 async function replacedOf(client: VaultClient, holding: Holding, signal: AbortSignal): Promise<SecretIdInfo[]> {
   const { name, files, info } = holding
-  // After a renewal that was cut short, the record names the one that is still in the file.
+  // After an interrupted renewal, the record may list the current secret ID as replaced, so exclude it.
   const recorded = readRecord(files).replaced.filter(({ accessor }) => accessor !== info?.accessor)
   if (recorded.length === 0) return []
   const alive = await listSecretIds(client, AUTH_MOUNT, name, signal)
@@ -185,7 +199,7 @@ async function destroy(
   replaced: readonly Replaced[],
   { observer, signal }: CredentialOptions,
 ): Promise<void> {
-  // Logged first, because a second run would not find a destroyed one.
+  // Log the revocation first, because a second run could not find a secret ID that is already destroyed.
   await logRevocation(
     hub,
     { client, observer },

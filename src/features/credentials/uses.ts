@@ -1,6 +1,6 @@
 /**
- * When and from where each secret-id was last used, from the audit logs. Vault copies a secret-id's metadata into its
- * tokens and logs it in clear, so the serial that Plenum puts there shows with every request.
+ * Reads from the audit logs when and from where each secret ID was last used. Vault copies a secret ID's metadata into
+ * its tokens and logs it in plaintext, so the serial that Plenum stores in the metadata appears with every request.
  */
 import { namePrefix } from '../../hub/index.ts'
 import { readHubLogs } from '../../core/audit-log/find.ts'
@@ -10,17 +10,20 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { CredentialOptions } from './list.ts'
 
 export interface Use {
-  /** Unix ms, by the server's clock. */
+  /** The time of the last use in Unix ms, by the server's clock. */
   last: number
   readonly addresses: Set<string>
 }
 
 export interface Uses {
-  /** The logs reach back so far. Undefined without a record. */
+  /** The time of the first log record. Undefined if there are no records. */
   readonly since: number | undefined
-  /** No node's log is missing, no file is lost, and every line could be read. */
+  /** True if no node's log or log file is missing, and every line could be read. */
   readonly isWhole: boolean
-  /** Without `metadata`: any use of the role. All secret-ids of a role that have no serial count as one. */
+  /**
+   * Returns the use of the secret ID with this `metadata`, or of the whole role if `metadata` is omitted. A role's
+   * secret IDs that have no serial are counted as one.
+   */
   of(role: string, metadata?: Readonly<Record<string, string>>): Use | undefined
 }
 
@@ -42,7 +45,7 @@ export async function readUses(hub: OpenHub, { auditLog, observer, signal }: Cre
     },
     { signal },
   )
-  for (const gap of gaps) warn(observer, `uses may be missing: ${gap}`)
+  for (const gap of gaps) warn(observer, `last-use data may be incomplete: ${gap}`)
   const declared = hub.target.kind === 'remote' ? 1 + hub.target.otherAddresses.length : 1
   return {
     since,

@@ -7,30 +7,37 @@ import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 
 export interface BaselineOptions {
-  /** Default: `plenum-baseline.json` in the folder, if it is there. False: none. */
+  /**
+   * Path of the baseline file, or `false` to use none. Defaults to `plenum-baseline.json` in the project folder, if it
+   * exists.
+   */
   readonly baseline?: string | false | undefined
   readonly writeBaseline?: boolean | undefined
 }
 
-/** Returns the findings that the baseline does not have. A file that is no baseline is never overwritten. */
+/**
+ * Returns the findings that are not in the baseline. With `writeBaseline`, writes the baseline first, but never
+ * overwrites a file that is not a valid baseline.
+ */
 export function applyBaseline(
   findings: readonly DoctorFinding[],
   folder: string,
   { baseline, writeBaseline = false }: BaselineOptions,
 ): { readonly findings: readonly DoctorFinding[]; readonly file?: string } {
   if (baseline === false) {
-    if (writeBaseline) throw wrongCall('--write-baseline cannot be used with --no-baseline', 'leave one of them out')
+    if (writeBaseline)
+      throw wrongCall('--write-baseline cannot be used with --no-baseline', 'pass only one of these options')
     return { findings }
   }
   const file = baseline ?? join(folder, 'plenum-baseline.json')
-  const isThere = lstatSync(file, { throwIfNoEntry: false }) !== undefined
+  const isPresent = lstatSync(file, { throwIfNoEntry: false }) !== undefined
   const subtract = (): DoctorFinding[] => {
     const isFile = existsSync(file) && lstatSync(file).isFile()
     const left = isFile ? withoutKnown(findings, readBaseline(file)) : undefined
     if (left === undefined)
       throw new CommandError(
         'doctor-baseline',
-        `${file} is ${isFile ? 'no baseline of version 1' : isThere ? 'no plain file' : 'missing'}`,
+        `${file} is ${isFile ? 'not a valid baseline file (expected format version 1)' : isPresent ? 'not a regular file' : 'missing'}`,
         {
           status: 2,
         },
@@ -38,9 +45,9 @@ export function applyBaseline(
     return left
   }
   if (writeBaseline) {
-    if (isThere) subtract()
+    if (isPresent) subtract()
     writePublicFile(file, baselineText(findings))
-  } else if (baseline === undefined && !isThere) return { findings }
+  } else if (baseline === undefined && !isPresent) return { findings }
   return { findings: subtract(), file }
 }
 

@@ -1,4 +1,7 @@
-/** Examines a folder with an Airflow in it. A part that fails becomes a finding, and the others go on. It writes nothing. */
+/**
+ * Runs doctor's checks on an Airflow project folder. A check that fails to run is reported as a finding, and the other
+ * checks continue. Writes no files.
+ */
 import {
   checkRules,
   type DoctorFinding,
@@ -21,38 +24,42 @@ import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process
 export interface ExamineOptions extends ProcessEnvOptions {
   readonly folder: string
   readonly exclude?: readonly string[] | undefined
-  /** Whether ruff, gitleaks and hadolint are called where they are installed. Default false. */
+  /** Whether to run ruff, gitleaks and hadolint if they are installed. Defaults to false. */
   readonly tools?: boolean | undefined
-  /** Vault is asked only if this is given. */
+  /** Address of a Vault to check. If omitted, Vault is not contacted. */
   readonly address?: string | undefined
-  /** Airflow's database is asked only if this is given. */
+  /** URL of Airflow's database. If omitted, the database is not queried. */
   readonly dsn?: string | undefined
 }
 
 export interface Examination {
   readonly airflow: string | undefined
-  /** The managed services that the files name, if any. */
+  /** The managed Airflow services detected in the project files, if any. */
   readonly managed?: readonly ManagedService[]
-  /** What is to be mended first comes first. Files are relative to the folder. */
+  /** Sorted in the order in which they should be fixed. File paths are relative to the project folder. */
   readonly findings: readonly DoctorFinding[]
-  /** The findings that comments have silenced. */
+  /** The findings suppressed by `plenum: ignore` comments. */
   readonly silenced: readonly DoctorFinding[]
   readonly missingTools: readonly string[]
 }
 
-/** @throws {CommandError} if the folder has no Airflow. */
+/** @throws {CommandError} if the folder contains no Airflow project. */
 export async function examine(options: ExamineOptions): Promise<Examination> {
   return (await examineWithFacts(options)).examination
 }
 
-/** The facts hold values, so they are kept apart from what is printed. @throws {CommandError} */
+/**
+ * Like `examine`, but also returns the facts. They contain secret values, so they are returned separately from the
+ * printable result.
+ * @throws {CommandError}
+ */
 export async function examineWithFacts(options: ExamineOptions): Promise<{ examination: Examination; facts: Facts }> {
   const { folder, exclude, tools = false, address, dsn } = options
   const env = processEnvOf(options)
   const files = projectFiles(folder, env, exclude)
   let facts = await gatherFacts(files)
   if (!hasAirflow(facts) && facts.unread.length + files.unread.size === 0)
-    throw new CommandError('doctor-no-airflow', `no file in ${files.folder} belongs to an Airflow`, { status: 2 })
+    throw new CommandError('doctor-no-airflow', `no Airflow project found in ${files.folder}`, { status: 2 })
 
   const failures: DoctorFinding[] = []
   const failed =
@@ -84,7 +91,7 @@ export async function examineWithFacts(options: ExamineOptions): Promise<{ exami
     ...[...files.unread].map(([file, why]) => whole(file, why)),
     ...files.paths
       .filter((path) => path.endsWith('.ipynb'))
-      .map((file) => ({ ...whole(file, 'the code of notebooks is not examined'), level: 'note' as const })),
+      .map((file) => ({ ...whole(file, 'code in notebooks is not checked'), level: 'note' as const })),
   ].map((hit) => findingOf({ code: 'doctor-not-read', level: 'warning' }, hit))
   const { findings, silenced } = withoutSilenced([...own, ...others, ...unread, ...failures], (path) =>
     files.read(path),

@@ -1,4 +1,4 @@
-/** What other features use of `doctor`. */
+/** The parts of `doctor` that other features use. */
 export { type Examination, examine, examineWithFacts } from './examine.ts'
 export { isDevServer } from './model/dev-server.ts'
 export type { Facts } from './model/facts.ts'

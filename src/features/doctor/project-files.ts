@@ -1,6 +1,6 @@
 /**
- * Lists the files of a project, and reads them on demand. Folders of dependencies and logs are not entered, and no link
- * leads to a folder or out of the project. What cannot be read is noted, and the rest goes on.
+ * Lists a project's files and reads them on demand. Skips dependency and log folders, and symlinks that point to a
+ * folder or outside the project. Unreadable files are recorded and do not stop the scan.
  */
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join, posix, resolve } from 'node:path'
@@ -12,11 +12,11 @@ import { git } from '../../base/system/git.ts'
 import { isInside } from '../../base/system/programs.ts'
 
 export interface FolderFiles extends ProjectFiles {
-  /** The real path. */
+  /** The project folder, with symlinks resolved. */
   readonly folder: string
-  /** What was left out on purpose. */
+  /** The paths that were skipped on purpose. */
   readonly skipped: readonly string[]
-  /** Why a path was not read. It grows while files are read. */
+  /** Maps each path that could not be read to the reason. Entries are added as files are read. */
   readonly unread: ReadonlyMap<string, string>
 }
 
@@ -38,27 +38,30 @@ const SKIPPED = [
 ]
 const MAX_MIB = 2
 
-/** `exclude` has paths or names, with `*` and `?`. @throws {CommandError} if this is no folder. */
+/**
+ * Lists the files in a project folder. `exclude` contains paths or names, which may use `*` and `?`.
+ * @throws {CommandError} if `given` is not a folder.
+ */
 export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: readonly string[] = []): FolderFiles {
   if (!existsSync(given) || !statSync(given).isDirectory())
-    throw new CommandError('doctor-no-airflow', `${given} is no folder`, { status: 2 })
+    throw new CommandError('doctor-no-airflow', `${given} is not a folder`, { status: 2 })
   const folder = realpathSync(given)
   const patterns = exclude.map((pattern) => pattern.replaceAll(/^\.\/|\/$/g, ''))
   const paths: string[] = []
   const skipped: string[] = []
   const unread = new Map<string, string>()
-  const trying = <T>(path: string, work: (whole: string) => T): T | undefined => {
+  const attempt = <T>(path: string, work: (whole: string) => T): T | undefined => {
     try {
       return work(join(folder, path))
     } catch (error) {
       if (path === '' || !(error instanceof Error && 'syscall' in error && 'code' in error)) throw error
-      unread.set(path, `it cannot be read (${String(error.code)})`)
+      unread.set(path, `cannot be read (${String(error.code)})`)
       return undefined
     }
   }
   const folders = ['']
   for (const parent of folders) {
-    for (const entry of trying(parent, (whole) => readdirSync(whole, { withFileTypes: true })) ?? []) {
+    for (const entry of attempt(parent, (whole) => readdirSync(whole, { withFileTypes: true })) ?? []) {
       const path = posix.join(parent, entry.name)
       const isExcluded = patterns.some((pattern) => matchesText(pattern, path) || matchesText(pattern, entry.name))
       if (
@@ -70,20 +73,20 @@ export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: rea
       else if (entry.isDirectory()) folders.push(path)
       else if (entry.isFile()) paths.push(path)
       else if (entry.isSymbolicLink())
-        trying(path, (link) => {
-          if (!isInside(folder, realpathSync(link))) unread.set(path, 'it is a link that leaves the folder')
+        attempt(path, (link) => {
+          if (!isInside(folder, realpathSync(link))) unread.set(path, 'the symlink points outside the project folder')
           else if (statSync(link).isFile()) paths.push(path)
         })
     }
   }
   const listed = new Set(paths)
   const read = (path: string): string | undefined => {
-    const most = MAX_MIB * 2 ** 20
-    const bytes = listed.has(path) ? trying(path, (whole) => readBytes(whole, most)) : undefined
+    const maxBytes = MAX_MIB * 2 ** 20
+    const bytes = listed.has(path) ? attempt(path, (whole) => readBytes(whole, maxBytes)) : undefined
     if (bytes === undefined) return undefined
     const text = textWithGaps({ bytes })
-    if (bytes.length <= most && !text.includes('\0')) return text
-    unread.set(path, bytes.length > most ? `it is larger than ${MAX_MIB} MiB` : 'it is no text')
+    if (bytes.length <= maxBytes && !text.includes('\0')) return text
+    unread.set(path, bytes.length > maxBytes ? `the file is larger than ${MAX_MIB} MiB` : 'not a text file')
     return undefined
   }
   return {
@@ -103,7 +106,10 @@ function isIgnored(folder: string, path: string, env: NodeJS.ProcessEnv): boolea
   return status === 0 || (status !== 1 && /^(?!\.\.|\/)(?:.*\/)?\.env$/.test(path))
 }
 
-/** Where git does not know the folder, `.env` alone counts as private. */
+/**
+ * Returns a function that checks whether a file is shared through git. Outside a git repository, every file except
+ * `.env` counts as shared.
+ */
 function sharedFiles(folder: string, env: NodeJS.ProcessEnv): (path: string) => boolean {
   const excluded = SKIPPED.filter((name) => name !== 'logs').map((name) => `--exclude=${name}`)
   const args = ['-z', '--others', '--ignored', '--exclude-standard', '--directory', ...excluded]

@@ -1,6 +1,7 @@
 /**
- * Looks at what Vault and Airflow's database hold, and keeps the names alone. It only reads, and only at an address that
- * the caller gives: one in the project's files is never asked, as it would get the user's token.
+ * Reads the names, but not the values, of what is stored in Vault and in Airflow's database. Connects only to an
+ * address that the caller passes. An address in the project's files is never used, because it would receive the user's
+ * token.
  */
 import { openAirflowDatabase, parseDsn } from '../../airflow/db/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -17,8 +18,8 @@ export async function withVaultFacts(facts: Facts, address: string, env: NodeJS.
   const named = facts.backends.length > 0 ? facts.backends.flatMap(foldersOf) : facts.hubFolders
   const folders = [...new Map(named.map((folder) => [prefixOf(folder), folder])).values()]
   if (folders.length === 0)
-    throw new CommandError('doctor-not-asked', 'no file says which of its folders Airflow reads', {
-      hint: 'leave --address out; `plenum verify` checks the Vault of a hub',
+    throw new CommandError('doctor-not-asked', 'no project file specifies which Vault folders Airflow reads', {
+      hint: "omit --address, or run `plenum verify` to check a hub's Vault",
     })
   const client = openClient(await endpointAt(address, '--address', env), ambientTokens(env))
   try {

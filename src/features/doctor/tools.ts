@@ -1,7 +1,7 @@
 /**
- * Asks ruff, gitleaks and hadolint for what they know better. Each runs with settings that Plenum gives it, so nothing
- * in the project makes it write a file. Only places and the words of rules are taken from the answer: the rest may quote
- * a value.
+ * Runs ruff, gitleaks and hadolint for the checks that they do better. Each runs with Plenum's configuration, so the
+ * project cannot make it write files. Only locations and rule descriptions are taken from the output, because the rest
+ * may quote a secret.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -21,12 +21,15 @@ interface ToolContext {
   readonly files: FolderFiles
   readonly facts: Facts
   readonly run: <T>(words: readonly string[], item: z.ZodType<T>) => Promise<T[]>
-  /** Writes a file of settings outside the project, and returns its path. */
+  /** Writes a configuration file outside the project and returns its path. */
   readonly settings: (name: string, text: string) => string
   readonly place: (file: string, line: number, column: number) => FilePlace
 }
 
-/** Undefined if the tool is not installed. @throws {CommandError} if it gives no report. */
+/**
+ * Runs a tool and returns its findings, or undefined if it is not installed.
+ * @throws {CommandError} if the tool produces no report.
+ */
 export async function runTool(
   name: (typeof TOOL_NAMES)[number],
   files: FolderFiles,
@@ -46,7 +49,7 @@ export async function runTool(
         const report = z.array(item).safeParse(parseJsonText(result.stdout)?.value).data
         if (result.failure === undefined && report !== undefined) return report
         const ending = result.startError?.code ?? result.signal ?? result.status
-        throw new CommandError('doctor-not-asked', `it ended with ${ending} and gave no report`)
+        throw new CommandError('doctor-not-asked', `the tool exited (${ending}) without producing a report`)
       },
       settings(file, text) {
         writeFileSync(join(scratch, file), text)
@@ -63,10 +66,13 @@ export async function runTool(
   }
 }
 
-/** A command line has a limited length. */
+/** Files are passed in batches of this size to stay within the command line length limit. */
 const FILES_AT_ONCE = 300
 
-/** What Airflow 3 has removed is a warning there, and a note while the project runs Airflow 2. */
+/**
+ * Runs ruff's Airflow rules. An API that Airflow 3 removed is a warning if the project uses Airflow 3, and a note
+ * otherwise.
+ */
 async function ruff({ facts, run, place }: ToolContext): Promise<DoctorFinding[]> {
   const item = z.object({
     code: z.string().nullable(),
@@ -95,7 +101,11 @@ async function ruff({ facts, run, place }: ToolContext): Promise<DoctorFinding[]
       found.push(
         findingOf(
           { code: `ruff/${code}`, level },
-          { at: place(filename, location.row, location.column), text: message, hint: `see \`ruff rule ${code}\`` },
+          {
+            at: place(filename, location.row, location.column),
+            text: message,
+            hint: `run \`ruff rule ${code}\` for details`,
+          },
         ),
       )
     }
@@ -125,7 +135,7 @@ async function gitleaks({ files, run, settings, place }: ToolContext): Promise<D
     const hit = {
       at,
       text: Description,
-      hint: 'move the secret to Vault, and replace it at its source',
+      hint: 'move the secret to Vault, and rotate it in the system that issued it',
       level: noteInSample(at),
     }
     return files.isShared(at.file) ? [findingOf({ code: `gitleaks/${RuleID}`, level: 'error' }, hit)] : []
@@ -144,12 +154,13 @@ async function hadolint({ files, run, settings, place }: ToolContext): Promise<D
     .filter((path) => kindOfFile(path) === 'dockerfile' && !files.unread.has(path))
     .map((path) => `./${path}`)
   if (paths.length === 0) return []
-  // Doctor's own rules find root and images without a version, in compose files too.
+  // Disable the checks for root users and unpinned images. Doctor has its own rules for them, which also cover compose
+  // files.
   const config = settings('hadolint.yaml', 'ignored: [DL3002, DL3006, DL3007]\n')
   return (await run(['--config', config, '--no-fail', '--format', 'json', ...paths], item)).map(
     ({ code, message, file, line, level }) => {
-      // The messages of its parser and of ShellCheck quote the file.
-      const text = /^DL[34]/.test(code) ? message : 'hadolint objects to this line: run it to see why'
+      // Messages from hadolint's parser and from ShellCheck quote the file and may contain a secret, so replace them.
+      const text = /^DL[34]/.test(code) ? message : 'hadolint found a problem on this line (run hadolint for details)'
       return findingOf(
         { code: `hadolint/${code}`, level: level === 'error' || level === 'warning' ? 'warning' : 'note' },
         { at: place(file, line, 1), text },

@@ -1,6 +1,7 @@
 /**
- * Adds a connection, a variable or a service secret. As after an import, only Vault has its values, and its project declares it as
- * `external`: so each environment can have its own, and the web page can edit them.
+ * Adds a connection, variable or service secret. As with imported entries, the values are stored only in Vault and the
+ * project declares the entry as `external`. This lets each environment have its own values, and lets the web UI edit
+ * them.
  */
 import {
   assembleData,
@@ -38,16 +39,16 @@ import { roleFor } from '../../core/entries/refusals.ts'
 
 export interface NewEntry {
   readonly kind: Kind
-  /** For a secret: `NAME` or `PROJECT/NAME`. */
+  /** The entry's id. For a service secret, either `NAME` or `PROJECT/NAME`. */
   readonly id: string
   /**
-   * Default: the one that declares it, the only one, or the one that the id names as `project_<name>_`. A hub without
-   * projects gets its first one, by default with the hub's name.
+   * The owning project. Defaults to the project that declares the entry, the hub's only project, or the project in the
+   * id's `project_<name>_` prefix. If the hub has no projects, one is created, by default with the hub's name.
    */
   readonly project?: string | undefined
   /**
-   * A variable's text, a connection as URI or JSON, or a secret's fields as JSON. A function is called once the id is
-   * known to be free.
+   * A variable's value, a connection as a URI or JSON, or a service secret's fields as JSON. If this is a function, it
+   * is called only after checking that the id is not in use.
    */
   readonly value: Sensitive<string> | (() => Promise<Sensitive<string>>)
 }
@@ -72,7 +73,7 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
     })
     const edits = new FileEdits(session)
     if (declared === undefined) declareExternal(session, edits, { kind, id, project })
-    // The rules of plenum.yaml are checked before anybody types a value.
+    // Validate the edited plenum.yaml before prompting for a value.
     edits.result()
     const text = typeof value === 'function' ? await value() : value
     const fields = withChanges(new Map(), inStoredForm(entry, FIELDS_OF[kind](id, text)))
@@ -91,7 +92,7 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
           ...forOtherEnvironments(
             session,
             edits,
-            (other) => `${other} lacks it until \`plenum add ${kind} ${id} -e ${other}\``,
+            (other) => `the entry will be missing in ${other} until you run \`plenum add ${kind} ${id} -e ${other}\``,
           ),
         ],
         undo: `plenum remove ${nameOf(session, entry)}`,
@@ -111,7 +112,11 @@ export function pathsOfNew(
   return kind === 'secret' ? { path: `${hub.vault.projects}/${optionKey(hub, id)}` } : pathsOfObject(hub, kind, entry)
 }
 
-/** Returns the entry with the deleted versions that its path has. @throws {CommandError | VaultError} */
+/**
+ * Checks that a new entry can be written at its path. Returns the entry with any deleted versions that exist at that
+ * path.
+ * @throws {CommandError | VaultError}
+ */
 export async function freePlace(session: Session, entry: Entry): Promise<Entry> {
   const { hub, client, mount, signal } = session
   requireNotLeftOut(session, entry)
@@ -121,9 +126,9 @@ export async function freePlace(session: Session, entry: Entry): Promise<Entry> 
     const prefix = entry.kind === 'secret' ? '' : (newIdsOf(hub, entry.project ?? '') ?? '')
     if (!(cause instanceof CommandError) || cause.code !== 'entry-denied' || entry.id.startsWith(prefix)) throw cause
     const hasRole = (await roleFor(session, entry.project, 'write')) !== undefined
-    const next = hasRole ? "use such an id, or ask the hub's operator to add this one" : cause.hint
+    const next = hasRole ? "use an id with that prefix, or ask the hub's operator to add this entry" : cause.hint
     throw new CommandError(cause.code, cause.message, {
-      hint: `the people of a project may add ids that begin with ${prefix}\n${next}`,
+      hint: `project members can add ids that start with ${prefix}\n${next}`,
       cause,
     })
   }
@@ -132,11 +137,17 @@ export async function freePlace(session: Session, entry: Entry): Promise<Entry> 
   return found
 }
 
-/** The id of a secret begins with its project. @throws {CommandError} */
+/**
+ * Resolves a service secret's project and returns the secret with its id in the form `PROJECT/NAME`.
+ * @throws {CommandError}
+ */
 function withProject(hub: Hub, secret: NewEntry): NewEntry {
   const [, named, name = ''] = /^(?:([^/]*)\/)?(.*)$/s.exec(secret.id) ?? []
   if (named !== undefined && secret.project !== undefined && named !== secret.project)
-    throw wrongCall('the id and --project name different projects', 'give only one of them')
+    throw wrongCall(
+      'the project in the id does not match --project',
+      'specify the project either in the id or with --project',
+    )
   const project = named ?? secret.project ?? projectFor(hub, name)
   return { ...secret, id: `${project}/${name}`, project }
 }
@@ -154,8 +165,8 @@ function secretFields(text: Sensitive<string>): Values {
   if (fields.length > 0 && fields.every(([name, value]) => name !== '' && value !== '' && value !== null))
     return flattenData('secret', sensitive(data))
   throw badValue(
-    'expected a JSON object with at least one field, and a value for each',
-    'for example {"api_key": "…"}; to give a single value as it is, add --field NAME',
+    'expected a JSON object with at least one field and no empty values',
+    'use a format such as {"api_key": "…"}, or pass --field NAME to enter a single raw value',
   )
 }
 
@@ -172,5 +183,5 @@ function projectFor(hub: Hub, id: string): string {
   const [only, ...more] =
     names.length === 1 ? names : names.filter((name) => id.startsWith(`project_${name.replaceAll(/[.-]/g, '_')}_`))
   if (only !== undefined && more.length === 0) return only
-  throw wrongCall(`${id} needs a project`, `add --project with one of ${names.join(', ')}`)
+  throw wrongCall(`no project specified for ${id}`, `pass --project with one of: ${names.join(', ')}`)
 }

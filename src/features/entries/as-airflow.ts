@@ -1,6 +1,6 @@
 /**
- * Asks Vault for a path as a role of Airflow does. Who cannot log in as that role gets the next best: the role's policy
- * is judged here, and the names of the fields are read with the own token.
+ * Reads a Vault path using one of Airflow's roles. If the user cannot log in with that role, falls back to evaluating
+ * the role's policy locally and reading the field names with the user's own token.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
 import type { HubAccess, HubRole } from '../../hub/index.ts'
@@ -14,11 +14,14 @@ import type { Entry } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { connect } from '../../core/runtime/connect.ts'
 
-/** `refused`: Airflow gets a 403. `hidden`: this token cannot tell. Undefined: a 404. */
+/**
+ * The result of a read. `refused`: Airflow gets a 403. `hidden`: the user's token cannot determine the result.
+ * Undefined: Airflow gets a 404.
+ */
 export type Answer = Content | 'refused' | 'hidden' | undefined
 
 export interface Asker {
-  /** What could not be done as Airflow does it. */
+  /** Explains why the read cannot be done exactly as Airflow does it. Undefined if it can. */
   readonly limit: string | undefined
   ask(place: Pick<Entry, 'kind' | 'path'>): Promise<Answer>
   close(): Promise<void>
@@ -47,7 +50,10 @@ export function isOfLogin({ path }: VaultError): boolean {
   return path.startsWith('auth/')
 }
 
-/** With the role's credentials on this machine, else with a secret-id that ends after a minute. */
+/**
+ * Logs in with the role's credentials on this machine, or else with a secret ID that expires after a minute. Returns
+ * undefined if neither is possible.
+ */
 async function clientOf(session: Session, access: HubAccess, role: HubRole): Promise<VaultClient | undefined> {
   const { client, endpoint, signal } = session
   try {
@@ -65,7 +71,7 @@ async function byPolicy(session: Session, { name }: HubRole): Promise<Asker> {
   const text = await unlessDenied(() => readPolicy(session.client, name, session.signal))
   const acl = text === 'hidden' ? undefined : compileAcl([parsePolicy(name, text ?? '')], undefined, Date.now())
   return {
-    limit: `this token cannot sign in as ${name}${acl === undefined ? ' or read its policy' : ', so its policy is judged here'}`,
+    limit: `your token cannot log in as ${name}${acl === undefined ? ' or read its policy' : ", so the role's policy was evaluated locally"}`,
     async ask(place) {
       const request = {
         path: `${session.mount}/data/${place.path}`,

@@ -1,7 +1,8 @@
 /**
- * Declares entries that Vault already has as `external`, as `plenum add` would have. No value is read or written.
+ * Declares entries that already exist in Vault as `external`, as `plenum add` would have. No values are read or
+ * written.
  *
- * Invariant: a declaration is for the path where the entry is, so it never moves an entry to another team.
+ * Invariant: a declaration always refers to the entry's current path, so it never moves an entry to another team.
  */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -25,9 +26,9 @@ export interface DeclarationReview {
 }
 
 export interface DeclareOptions extends EntryOptions {
-  /** Default: the project that each entry is stored or marked for. */
+  /** The project to declare the entries in. Defaults to the project given by each entry's path or metadata. */
   readonly project?: string | undefined
-  /** Only called if something would change. */
+  /** Asks for confirmation. Called only if something would change. */
   readonly approve: (review: DeclarationReview) => Promise<boolean>
 }
 
@@ -35,7 +36,10 @@ export interface EntriesDeclared extends DeclarationReview {
   readonly status: 'saved' | 'unchanged' | 'declined'
 }
 
-/** Without `names`, all that were created in the web UI. @throws {CommandError | ProblemsError | VaultError} */
+/**
+ * Declares the named entries or, if `names` is empty, all entries that were created in the web UI.
+ * @throws {CommandError | ProblemsError | VaultError}
+ */
 export function declareEntries(
   hub: OpenHub,
   names: readonly string[],
@@ -57,13 +61,16 @@ export function declareEntries(
     }
     const notes = others.map(
       (other) =>
-        `${other} then needs the value too: \`plenum promote --from ${hub.environment} --to ${other}\` copies it`,
+        `${other} will also need a value: run \`plenum promote --from ${hub.environment} --to ${other}\` to copy it`,
     )
     return declareIn(session, entries, (review) => approve({ ...review, notes: [...notes, ...review.notes] }))
   })
 }
 
-/** An id is declared once in a hub, so a team's own entry with the id of a declared one cannot be. */
+/**
+ * Fails if another team has its own entry with the same id as this declared one. An id can be declared only once per
+ * hub.
+ */
 async function requireNoNamesake({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
   const { kind, id, declared } = entry
   if (hub.teams !== 'apart' || kind === 'secret' || declared === undefined) return
@@ -73,13 +80,16 @@ async function requireNoNamesake({ hub, client, mount, signal }: Session, entry:
     if (stored === 'hidden' || stored === undefined || !isLive(stored) || isCopy(stored.customMetadata)) continue
     throw new CommandError(
       'entry-exists',
-      `${titleOf(entry)} is declared in project ${declared.project}, so the one that ${name} has at ${visible(path)} cannot be declared`,
-      { hint: `save the one of ${name} under another id, then delete it in the web UI` },
+      `cannot declare the entry of project ${name} at ${visible(path)}: ${titleOf(entry)} is already declared in project ${declared.project}`,
+      { hint: `save the entry of project ${name} under another id, then delete the original in the web UI` },
     )
   }
 }
 
-/** Skips entries that are declared. The token must be allowed to write each of the others. */
+/**
+ * Declares the entries, skipping those that are already declared. The token needs write access to each entry that it
+ * declares.
+ */
 export async function declareIn(
   session: Session,
   all: readonly Entry[],
@@ -97,8 +107,8 @@ export async function declareIn(
   if (misplaced !== undefined)
     throw new CommandError(
       'entry-decided-elsewhere',
-      `${titleOf(misplaced)} is stored at ${visible(misplaced.path)}, which is not a folder of project ${misplaced.project}`,
-      { hint: 'choose the project that has it, or run `plenum apply` first' },
+      `${titleOf(misplaced)} is stored at ${visible(misplaced.path)}, which is outside the folders of project ${misplaced.project}`,
+      { hint: 'choose the project that owns this path, or run `plenum apply` first' },
     )
   const review: DeclarationReview = {
     entries: entries.map(({ kind, id, project }) => ({ kind, id, project })),
@@ -118,6 +128,6 @@ function withProject({ hub }: Session, entry: Entry): Entry & { readonly project
   const names = hub.projects.map(({ name }) => name)
   const project = entry.project ?? (names.length === 1 ? names[0] : undefined)
   if (project === undefined)
-    throw wrongCall(`${titleOf(entry)} needs a project`, `add --project with one of ${names.join(', ')}`)
+    throw wrongCall(`no project specified for ${titleOf(entry)}`, `pass --project with one of: ${names.join(', ')}`)
   return { ...entry, project }
 }

@@ -1,7 +1,8 @@
 /**
- * An entry as a text for an editor, and the way back. Secrets stand behind a placeholder that keeps their value.
+ * Converts an entry to text for an editor, and saves the edited text. Secrets are replaced with a placeholder that
+ * means "keep the current value".
  *
- * Invariant: only the fields that were edited are written, and a placeholder is never saved as a value.
+ * Invariant: only edited fields are written, and a placeholder is never saved as a value.
  */
 import { assembleData, flattenData, objectIn, textOf } from '../../hub/index.ts'
 import { exactJsonText, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
@@ -19,11 +20,11 @@ import { raceLost } from '../../core/entries/write.ts'
 const KEPT = '<kept>'
 
 export interface EntryDraft {
-  /** `connection:warehouse` */
+  /** The entry's qualified name, such as `connection:warehouse`. */
   readonly name: string
-  /** The version that the text shows. Without it, the edited fields go on top of whatever version is the newest. */
+  /** The version that the draft was created from. If undefined, the edits are applied to the newest version. */
   readonly version: number | undefined
-  /** JSON below some comments, without a secret. */
+  /** The entry as JSON, preceded by comment lines. Contains no secrets. */
   readonly text: string
 }
 
@@ -42,7 +43,7 @@ export function draftEntry(hub: OpenHub, name: string, options: EntryOptions): P
     ])
     const lines = [
       `// ${titleOf(entry)} in ${hub.environment}, version ${versionOf(entry)}`,
-      `// "${KEPT}" keeps a value that is not shown. Write over it to replace the value; delete a key to remove it.`,
+      `// "${KEPT}" stands for a hidden value. Leave it to keep the value, or replace it with a new one. Delete a key to remove the field.`,
       JSON.stringify(JSON.parse(exactJsonText(assembleData(entry.kind, new Map(masked)).reveal())), undefined, 2),
     ]
     return { name: `${entry.kind}:${entry.id}`, version: versionOf(entry), text: `${lines.join('\n')}\n` }
@@ -64,8 +65,8 @@ export function saveDraft(
     for (const [field, value] of changes)
       if (value !== undefined && textOf(value).reveal().includes(KEPT))
         throw badValue(
-          `${visible(field)} has a ${KEPT} that was moved or added to`,
-          'leave the placeholder where and as it was, or write the whole value',
+          `${visible(field)} contains a ${KEPT} placeholder that was moved or combined with other text`,
+          'leave the placeholder unchanged in its original field, or replace it with the full value',
         )
     const content = await readContent(session, entry)
     if (content === undefined) throw missing(session, entry)
@@ -79,8 +80,8 @@ function fieldsIn(kind: Kind, text: string): Values {
   const data = objectIn(text.replaceAll(/(?<=^|\n)[ \t]*\/\/[^\n]*/g, ''))
   if (data === undefined)
     throw badValue(
-      'the text is no JSON object',
-      'look for a missing quote, and for a comma that is missing or stands before a }',
+      'the edited text is not a valid JSON object',
+      'check for a missing quote, a missing comma or a trailing comma',
     )
   return flattenData(kind, sensitive(data))
 }

@@ -1,9 +1,9 @@
 /**
- * Makes plenum.yaml follow what a person does in a local web UI, as `plenum add`, `remove` and `restore` would. The
- * browser writes the values itself, before it asks for this.
+ * Updates plenum.yaml to match changes made in a local web UI, as `plenum add`, `remove` and `restore` would. The
+ * browser writes the values to Vault itself before it requests this update.
  *
- * Invariant: only a plain `external: true` is added or removed, of an entry that the token may write, in a project that
- * it may see. No value is read, written or deleted.
+ * Invariant: only plain `external: true` declarations are added or removed, and only for entries that the token can
+ * write in projects that it can see. No values are read, written or deleted.
  */
 import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
@@ -71,12 +71,12 @@ async function undeclare(first: Session, entries: readonly Owned[], isDryRun: bo
   for (const entry of entries.filter(({ declared, stored }) => declared !== undefined && stored !== undefined)) {
     if (!isPlainExternal(session, entry)) {
       notes.add(
-        `the declaration of ${titleOf(entry)} has more than \`external: true\`, so it stays: \`plenum remove\` removes it`,
+        `the declaration of ${titleOf(entry)} was kept because it contains more than \`external: true\`; run \`plenum remove\` to remove it`,
       )
       continue
     }
     if (!isDryRun && isLive(entry.stored))
-      throw new CommandError('entry-race', `${titleOf(entry)} is not deleted, so it stays declared`)
+      throw new CommandError('entry-race', `${titleOf(entry)} still exists in Vault, so its declaration was kept`)
     const removed = await removeIn(session, entry, { ...session, approve: async () => !isDryRun })
     for (const file of removed.files) files.add(file)
     for (const note of [...removed.notes, ...removed.unfinished]) notes.add(note)

@@ -1,4 +1,4 @@
-/** Lists who changed what: the versions of one entry, or the recent changes of a hub. No value is read. */
+/** Lists who changed what: the versions of one entry, or the recent changes in a hub. No values are read. */
 import { placesOf } from '../../core/apply/index.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import { type EntryOptions, findEntry, inSession, missing } from '../../core/entries/find.ts'
@@ -26,14 +26,17 @@ const DEFAULT_CHANGES = 20
 export interface EntryVersion extends Authorship {
   readonly version: number
   readonly state: 'current' | 'kept' | 'deleted' | 'destroyed'
-  /** Set if it was deleted, or expired, while it was the newest version. */
+  /** Set if this version was deleted or expired while it was the newest one. */
   readonly deletion?: VersionChange
 }
 
 export interface VersionChange extends Writer {
-  /** `expired`: `delete_version_after` deleted it. `copied`: a rename, move, promotion or restore brought it here. */
+  /**
+   * `expired`: deleted by `delete_version_after`. `copied`: copied to this path by a rename, move, promotion or
+   * restore.
+   */
   readonly action: 'created' | 'updated' | 'copied' | 'deleted' | 'expired'
-  /** ISO 8601. */
+  /** The time of the change, in ISO 8601 format. */
   readonly at: string
 }
 
@@ -42,19 +45,19 @@ export interface HubChange extends Pick<EntrySummary, 'kind' | 'id' | 'project' 
 }
 
 export interface HubHistory {
-  /** The newest first. */
+  /** Sorted newest first. */
   readonly changes: readonly HubChange[]
-  /** How many changes match, including those beyond the limit. */
+  /** The number of matching changes, including those beyond the limit. */
   readonly total: number
-  /** The folders (ending in `/`) and entries that the token may not read. Their changes may be missing. */
+  /** The folders (ending in `/`) and entries that the token cannot read. Their changes may be missing. */
   readonly unreadable: readonly string[]
 }
 
 export interface HistoryFilter {
   readonly project?: string | undefined
-  /** Unix ms. */
+  /** Include only changes since this time, in Unix milliseconds. */
   readonly since?: number | undefined
-  /** Default 20. */
+  /** The maximum number of changes to return. Defaults to 20. */
   readonly limit?: number | undefined
 }
 
@@ -65,7 +68,7 @@ interface StoredChange {
   readonly trace: Trace
 }
 
-/** The newest first. @throws {CommandError | VaultError} */
+/** Returns the versions of an entry, newest first. @throws {CommandError | VaultError} */
 export function entryHistory(hub: OpenHub, name: string, options: EntryOptions): Promise<EntryVersion[]> {
   return inSession(hub, options, 'look', async (session) => {
     const entry = await findEntry(session, name)
@@ -108,7 +111,10 @@ export async function hubHistory(hub: OpenHub, options: EntryOptions & HistoryFi
   })
 }
 
-/** The oldest first. Versions that were copied together are one change by whoever copied them. */
+/**
+ * Returns an entry's changes, oldest first. Versions that were copied together count as one change, attributed to the
+ * user who copied them.
+ */
 function changesOf({ stored }: Entry): StoredChange[] {
   if (stored === undefined) return []
   return stored.versions.flatMap((one, index) => {
@@ -120,19 +126,23 @@ function changesOf({ stored }: Entry): StoredChange[] {
     if (written.trace.isReported !== true) return [written, deletion].flat()
     const copied = { action: 'copied', version, at: one.createdAt, trace: traceOfWrite(stored, one) } as const
     const [own, following] = [one, next].map((each) => each && authorshipOf(stored, each, unresolvedWriter).copied)
-    // The old id of a renamed entry still lists its changes.
+    // Omit the writes from before a rename, because they are still listed under the entry's old id.
     const isListed = copied.trace.record?.via === 'rename'
     return [isListed ? [] : written, isSameCopy(own, following) ? [] : copied, deletion].flat()
   })
 }
 
-/** Only the deletion of a version that was the newest one changed what the entry's readers get. */
+/**
+ * Returns the version's deletion, but only if it was the newest version at the time. Deleting an older version does not
+ * affect clients.
+ */
 function deletionOf(stored: SecretVersions, one: SecretVersion): StoredChange | undefined {
   const { version, deletedAt: at } = one
   if (at === undefined || stateOf({ ...one, destroyed: false }) !== 'deleted') return undefined
   if (stored.versions.some((next) => next.version > version && next.createdAt < at)) return undefined
   const trace = traceOfDeletion(stored, one, at)
-  // The embedded server has only milliseconds, so a request can look like a timer of whole seconds.
+  // The embedded server's timestamps have only millisecond precision, so a manual deletion can look like an expiry by
+  // coincidence. Require further evidence of a timer.
   const hasTimer = stored.settings?.deleteVersionAfter !== undefined || (at - one.createdAt) % 60_000 === 0
   const isExpired = one.isScheduled === true && (hasTimer || one.isDeletedByRequest === false)
   return { action: isExpired && trace.record === undefined ? 'expired' : 'deleted', version, at, trace }

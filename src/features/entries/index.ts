@@ -1,2 +1,2 @@
-/** What other features use of `entries`. */
+/** The parts of `entries` that other features use. */
 export { followUi } from './follow-ui.ts'

@@ -1,4 +1,4 @@
-/** Lists what a hub has, from plenum.yaml and Vault's metadata. No value is read. */
+/** Lists a hub's entries, based on plenum.yaml and Vault's metadata. No values are read. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { lossOf, readNames } from '../../core/entries/content.ts'
@@ -13,21 +13,24 @@ import { abridged } from '../../base/text/plural.ts'
 import { firstWrite } from '../../core/entries/writers.ts'
 
 export interface ListFilter {
-  /** A part of the id, in any case. */
+  /** Include only entries whose id contains this text, ignoring case. */
   readonly find?: string | undefined
   readonly project?: string | undefined
-  /** Only what needs somebody. */
+  /** Include only entries that have a problem. */
   readonly problems?: boolean | undefined
-  /** Only what is deleted. */
+  /** Include only deleted entries. */
   readonly deleted?: boolean | undefined
-  /** Only what was last written before this time, in Unix ms. */
+  /** Include only entries last written before this time, in Unix milliseconds. */
   readonly olderThan?: number | undefined
 }
 
-/** The names of fields cost a request an entry, so only those of the latest that others wrote are checked. */
+/**
+ * Checking field names takes one request per entry, so it is limited to this many of the entries most recently written
+ * outside Plenum.
+ */
 const MAX_CHECKED = 200
 
-/** By project, kind and id. @throws {CommandError | VaultError} */
+/** Returns the matching entries, sorted by project, kind and id. @throws {CommandError | VaultError} */
 export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilter): Promise<EntrySummary[]> {
   if (options.project !== undefined) requireProject(hub.hub, options.project)
   return inSession(hub, options, 'look', async (session) => {
@@ -41,16 +44,16 @@ export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilt
     if (unseen.length > 0)
       warn(
         options.observer,
-        `not listed, because your role does not cover the path: ${abridged(unseen.map(titleOf), 3)}`,
+        `some entries are not listed because your role cannot access their paths: ${abridged(unseen.map(titleOf), 3)}`,
         NOT_COVERED_HINT,
         'entry-denied',
       )
     warnOfExpiry(options.observer, hub.hub, new Map(entries.map(({ path, stored }) => [path, expiresAt(stored)])))
-    const doubtful = entries
+    const writtenElsewhere = entries
       .filter(({ kind, stored }) => kind !== 'secret' && isLive(stored) && !isInSync(stored))
       .sort((a, b) => writtenAt(b) - writtenAt(a))
     const losses = new Map(
-      await mapBounded(doubtful.slice(0, MAX_CHECKED), session.client.pace, async (entry) => {
+      await mapBounded(writtenElsewhere.slice(0, MAX_CHECKED), session.client.pace, async (entry) => {
         const names = await readNames(session, entry)
         return [entry, typeof names === 'object' ? lossOf(hub.hub, entry, names) : undefined] as const
       }),

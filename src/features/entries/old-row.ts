@@ -1,6 +1,7 @@
 /**
- * Warns that Airflow may still find an imported entry after its id has left Vault: it then asks its environment and its
- * database. An import does not record its source, so only a clean-up record shows that no row is left.
+ * Warns that Airflow may still find an imported entry after it is removed from Vault, because Airflow falls back to its
+ * environment and database. An import does not record its source, so only a clean-up's undo record can show that no
+ * database row remains.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
@@ -9,19 +10,19 @@ import type { Session } from '../../core/entries/find.ts'
 import { SOURCE } from '../../hub/index.ts'
 import { FinishError, listUndo, readUndo } from '../../sources/clean-up/index.ts'
 
-/** Notes for the review of a removal or a rename. @throws {VaultError} */
+/** Returns the warnings to show before an entry is removed or renamed. @throws {VaultError} */
 export async function oldRowNotes(session: Session, entry: Entry): Promise<string[]> {
   const { kind, id, stored } = entry
   if (kind === 'secret' || stored?.customMetadata[SOURCE] !== 'import') return []
   const isCleanedUp = await unlessDenied(() => isRowCleanedUp(session, entry)).catch((error: unknown) => {
-    // A damaged record shows nothing, and must not block the removal of a credential.
+    // Treat a damaged undo record as "not cleaned up", because it must not block the removal of a credential.
     if (error instanceof FinishError) return false
     throw error
   })
   if (isCleanedUp === true) return []
   return [
-    `it was imported: if Airflow's database still has a row for ${id}, Airflow falls back to that old value`,
-    `to delete such a row: airflow ${kind}s delete ${shellQuote(id)}`,
+    `this entry was imported: if Airflow's database still has a row for ${id}, Airflow will fall back to that old value`,
+    `to delete the row from Airflow's database, run: airflow ${kind}s delete ${shellQuote(id)}`,
   ]
 }
 

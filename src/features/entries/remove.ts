@@ -1,6 +1,7 @@
 /**
- * Removes an entry, and takes that back. Vault deletes its newest version softly. The files that declared or overrode
- * it, which have no secret, are kept in `.plenum/removed/`, so that the declaration can come back too.
+ * Removes an entry, and undoes a removal. The newest version is soft-deleted in Vault. Copies of the files that
+ * declared or overrode the entry, which contain no secrets, are saved in `.plenum/removed/` so that the declaration can
+ * be restored too.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
@@ -49,8 +50,8 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   if (declared?.rotate !== undefined) await (await import('../rotate/index.ts')).Journal.requireFinished(session, entry)
   const users = [...new Set(allCopiers(session, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`))]
   if (users.length > 0)
-    throw new CommandError('entry-in-use', `${titleOf(entry)} gives its value to ${users.join(', ')}`, {
-      hint: 'change or remove that first',
+    throw new CommandError('entry-in-use', `${titleOf(entry)} is referenced by ${users.join(', ')}`, {
+      hint: 'change or remove those references first',
     })
   const edits = new FileEdits(session)
   const written = declared === undefined ? [] : writtenPlaces(session, edits, declared)
@@ -58,8 +59,8 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   for (const { file, keys } of places) edits.edit(file, (text) => setValue(text, keys, undefined))
   const elsewhere = (other: string): string =>
     declared?.external === true
-      ? `if ${other} has it too, it stays there until you run \`plenum remove ${nameOf(session, entry)} -e ${other}\``
-      : `\`plenum apply -e ${other}\` then deletes it there too`
+      ? `if the entry also exists in ${other}, it remains there until you run \`plenum remove ${nameOf(session, entry)} -e ${other}\``
+      : `the next \`plenum apply -e ${other}\` will also delete the entry in that environment`
   return propose(
     session,
     {
@@ -69,7 +70,9 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
       fields: [],
       notes: [
         ...(stored === undefined
-          ? [`Vault has no version to restore; ${shown(keptFile(session, entry, places[0]))} keeps the declaration`]
+          ? [
+              `Vault has no version of this entry to restore later; the declaration is saved in ${shown(keptFile(session, entry, places[0]))}`,
+            ]
           : []),
         ...(await oldRowNotes(session, entry)),
         ...twinsNotRemoved(session, entry),
@@ -94,7 +97,7 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   )
 }
 
-/** Takes back the deletion of the newest version, which needs no right to read it. */
+/** Undeletes the entry's newest version. Does not require permission to read it. */
 export function undelete(session: Session, found: Entry, options: ChangeOptions): Promise<EntryChanged> {
   const edits = new FileEdits(session)
   const notes = found.declared === undefined ? declareAgain(session, edits, found) : []
@@ -116,14 +119,16 @@ export function undelete(session: Session, found: Entry, options: ChangeOptions)
   )
 }
 
-/** Returns notes for the review. */
+/** Restores the entry's declaration from the saved copy, or declares it as external. Returns notes for the review. */
 function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[] {
   const { hub } = session
   requireNotLeftOut(session, entry)
   const project =
     entry.project ?? hub.projects.find(({ name }) => keptOf(session, { ...entry, project: name }).length > 0)?.name
   if (project === undefined)
-    return needsDeclaration(hub, entry) ? ['its project is gone: declare it, or the next apply deletes it again'] : []
+    return needsDeclaration(hub, entry)
+      ? ["the entry's project no longer exists: declare the entry, or the next `plenum apply` will delete it again"]
+      : []
   const kept = keptOf(session, { ...entry, project })
   for (const [file, before] of new Map(kept.map((one) => [one.file, one.before]))) {
     const here = kept.filter((one) => one.file === file)
@@ -135,15 +140,15 @@ function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[
   }
   if (kept.length > 0 || !needsDeclaration(hub, entry)) return []
   declareExternal(session, edits, { ...entry, project })
-  return ['its old declaration is not on this machine, so it is declared as external']
+  return ["the entry's previous declaration is not saved on this machine, so it will be declared as external"]
 }
 
-/** Whether this machine has kept the declaration that `removeIn` took out. */
+/** Checks whether this machine has a saved copy of the declaration that `removeIn` removed. */
 export function hasKeptDeclaration(open: OpenHub, entry: Entry & { readonly project: string }): boolean {
   return keptOf(open, entry).length > 0
 }
 
-/** The places from which the entry was removed, each with the text that its file had. */
+/** Returns the locations that the entry's declaration was removed from, each with the file's previous contents. */
 function keptOf(
   open: OpenHub,
   entry: Entry & { readonly project: string },
@@ -161,7 +166,10 @@ function forget(open: OpenHub, declared: DeclaredEntry | undefined): void {
     rmSync(keptFile(open, declared, place), { force: true })
 }
 
-/** An id may be too long for the name of a file, and may have slashes. Default: the project's declaration. */
+/**
+ * Returns the path of the saved copy of `place`, which defaults to the project's declaration. The name is a hash,
+ * because an id may contain slashes or be too long for a file name.
+ */
 function keptFile(
   hub: OpenHub,
   { project, kind, id }: Pick<Entry, 'project' | 'kind' | 'id'>,

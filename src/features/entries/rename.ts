@@ -1,9 +1,9 @@
 /**
- * Gives an entry another id in its project. Its readable versions and its settings move along, so nothing is generated anew,
- * and what refers to it in plenum.yaml follows. Where the file has the new id already, only Vault is changed: that is how
- * the other environments follow.
+ * Renames an entry within its project. Its readable versions and settings are moved to the new id, so no values are
+ * regenerated, and references in plenum.yaml are updated. If plenum.yaml already has the new id, only Vault is changed,
+ * which is how the rename is applied to other environments.
  *
- * Invariant: the old path is deleted last, so the same command finishes a rename that was interrupted.
+ * Invariant: the old path is deleted last, so running the same command again completes an interrupted rename.
  */
 import {
   type History,
@@ -73,15 +73,13 @@ export function renameEntry(
     await requireChangeable(session, found)
     const marks = found.stored?.customMetadata ?? {}
     if (marks[SOURCE] === 'sync')
-      throw new CommandError(
-        'entry-decided-elsewhere',
-        `sync keeps ${titleOf(found)} equal to its row in Airflow's database`,
-        { hint: 'rename it in Airflow' },
-      )
+      throw new CommandError('entry-decided-elsewhere', `${titleOf(found)} is synced from Airflow's database`, {
+        hint: 'rename it in Airflow',
+      })
     const interrupted = interruptedHistory(marks, versionOf(found))
     if (interrupted !== undefined)
       throw new CommandError('entry-unfinished', `${titleOf(found)} cannot be renamed: ${interrupted}`, {
-        hint: 'run that command again first',
+        hint: 'run the interrupted command again first',
       })
     await requireNotRevoked(session, found)
     const content = await readContent(session, found)
@@ -109,13 +107,13 @@ export function renameEntry(
         edits,
         fields: [],
         notes: [
-          `whatever asks for ${titleOf(entry)} will no longer find it in Vault`,
+          `DAGs and services that look up ${titleOf(entry)} will no longer find it in Vault`,
           ...(await oldRowNotes(session, entry)),
           ...forOtherEnvironments(
             session,
             edits,
             (other) =>
-              `run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next apply there, which would not keep its values`,
+              `run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next apply in that environment, which would not preserve the entry's values`,
           ),
         ],
         undo: `plenum rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`,
@@ -133,7 +131,8 @@ export function renameEntry(
           },
           ...copySteps(session, { ...target, copies }, { kind: 'put', data }),
           ...copySteps(session, entry, { kind: 'delete' }),
-          // Older versions often have the same password, and would stay readable after a revocation or a hand-over.
+          // Delete all versions at the old path. Older ones often contain the same password, and would stay readable
+          // after a revocation or a transfer to another project.
           () => withStore(session, entry, (kv, seen) => remove(kv, seen, 'all')),
         ],
       },
@@ -144,7 +143,10 @@ export function renameEntry(
   })
 }
 
-/** A team's policies name each copy by its id. Its readers would have neither id until an apply of the whole hub. */
+/**
+ * Fails unless the token can write the shared copies under the new id. A team's policies list each copy by id, so other
+ * teams would otherwise find neither id until the whole hub is applied.
+ */
 async function requireCopiesWritable(
   { client, mount, signal }: Session,
   entry: Entry,
@@ -155,14 +157,17 @@ async function requireCopiesWritable(
   if (paths.every((path) => may(path, 'create', 'update') !== false)) return
   throw new CommandError(
     'entry-denied',
-    `${titleOf(entry)} is shared, and this token may not write copies under the new id`,
+    `${titleOf(entry)} is shared, and your token cannot write its shared copies under the new id`,
     {
       hint: "ask the hub's operator to rename it",
     },
   )
 }
 
-/** A revocation denies paths, so the new one would be open. @throws {CommandError | VaultError} */
+/**
+ * Fails if the entry or its project is revoked. A revocation denies access by path, so the new path would be readable.
+ * @throws {CommandError | VaultError}
+ */
 async function requireNotRevoked(session: Session, { kind, id, project }: Entry): Promise<void> {
   const { revokedNames } = await import('../revoke/index.ts')
   const names = await unlessDenied(() => revokedNames(session, 'all'))
@@ -170,7 +175,7 @@ async function requireNotRevoked(session: Session, { kind, id, project }: Entry)
   if (of !== undefined)
     throw new CommandError(
       'revocation-in-force',
-      `${visible(of)} is revoked, and Airflow could read it under a new id`,
+      `${visible(of)} is revoked, and renaming the entry would let Airflow read it again`,
       {
         hint: `replace the value first; ${liftHint(of)}`,
       },
@@ -179,7 +184,7 @@ async function requireNotRevoked(session: Session, { kind, id, project }: Entry)
 
 interface Target {
   readonly target: Entry
-  /** The numbers of its versions that have the first values of the history already. */
+  /** The target's versions that already contain the first values of the history. */
   readonly present: readonly number[]
 }
 
@@ -188,7 +193,10 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
   const folder = projectPart(entry)
   const id = given.includes('/') ? given : folder + given
   if (kind !== entry.kind || !id.startsWith(folder))
-    throw wrongCall('an entry keeps its kind and its project', 'give only the new name')
+    throw wrongCall(
+      "renaming cannot change an entry's kind or project",
+      'pass only the new name, without a kind or project',
+    )
   const begun = entry.declared === undefined ? await entryNamed(session, `${kind}:${id}`) : undefined
   if (begun !== undefined && isLive(begun.stored) && isBegunByRename(begun)) {
     const present = await overlap(session, begun, history)
@@ -201,16 +209,19 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
   const known = await requireFree(session, kind, id)
   if (known?.declared !== undefined && entry.declared !== undefined) throw taken(session, known)
   const target = await freePlace(session, known?.declared === undefined ? renamed(entry, id) : known)
-  // Its newest version is deleted, so the current value is written in any case.
+  // The target's newest version is deleted, so the current value must be written even if the target had it before.
   return { target, present: (await overlap(session, target, history)).slice(0, history.versions.length - 1) }
 }
 
-/** A rename edits the files first, and marks the target before it writes older versions. */
+/**
+ * Checks whether a rename to this entry has started. A rename edits the files first, and marks the target before
+ * writing older versions.
+ */
 function isBegunByRename({ declared, stored }: Entry): boolean {
   return declared !== undefined || HISTORY_OPEN in (stored?.customMetadata ?? {})
 }
 
-/** The last readable versions of `target`, as far as they repeat the beginning of the history. */
+/** Returns the numbers of the last readable versions of `target` whose values match the start of the history. */
 async function overlap({ client, mount, signal }: Session, target: Entry, { versions }: History): Promise<number[]> {
   const { found } = await readVersions(client, mount, target.path, target.stored?.versions ?? [], signal)
   const start = found.findIndex((_, from) => found.slice(from).every(({ data }, at) => isSameData(data, versions[at])))
@@ -227,7 +238,7 @@ function renamed(entry: Entry, id: string): Entry {
   return { ...entry, id, path: moved(entry.path), copies: entry.copies?.map(moved), stored: undefined }
 }
 
-/** The id of a secret begins with its project. */
+/** Returns the `PROJECT/` prefix of a service secret's id, or an empty string for other kinds. */
 function projectPart({ kind, id }: Entry): string {
   return kind === 'secret' ? id.slice(0, id.indexOf('/') + 1) : ''
 }
@@ -241,8 +252,8 @@ function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
     )
   for (const [option, secret] of hub.airflow.options)
     if (entry.kind === 'secret' && secret === entry.id)
-      throw new CommandError('entry-in-use', `Airflow reads its option ${option} from ${titleOf(entry)}`, {
-        hint: 'take it out of airflow.options first, and give Airflow new settings afterwards',
+      throw new CommandError('entry-in-use', `Airflow reads the option ${option} from ${titleOf(entry)}`, {
+        hint: "remove the option from airflow.options first, and update Airflow's settings afterwards",
       })
   if (entry.declared === undefined) return edits
   for (const { file, keys } of writtenPlaces(session, edits, entry.declared))
@@ -250,7 +261,10 @@ function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
   return edits
 }
 
-/** Returns the newest version of the target. Adds to `losses` what it lacks of the history. */
+/**
+ * Copies the entry's versions to the target and returns the target's newest version. Adds a message to `losses` if some
+ * history was not preserved.
+ */
 async function copyHistory(
   session: Session,
   entry: Entry,
@@ -275,11 +289,11 @@ async function copyHistory(
     if (loss !== undefined) losses.push(loss)
     return newest
   } catch (error) {
-    // Half a history would serve an old password under the new id.
+    // Remove a partially copied history, which would serve an old password under the new id.
     if (written.length > 0) await withStore(session, target, (kv) => removeVersions(kv, target.path, written))
     if (!isLostAnswer(error)) throw error
     throw new CommandError(error.code, error.message, {
-      hint: `it keeps its old id; remove ${target.id} if a part has arrived there, and try again`,
+      hint: `the entry still has its old id; remove ${target.id} if it was partially copied, then try again`,
       cause: error,
     })
   }

@@ -1,4 +1,4 @@
-/** Brings back an older version of an entry as a new one, together with the files that decide its fields. */
+/** Restores an older version of an entry as a new version, and updates the files that define its fields. */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { readSecret } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -20,7 +20,10 @@ import { undelete as undeleteStored } from '../../core/store/index.ts'
 import { denied } from '../../core/entries/refusals.ts'
 
 export interface EntryRestored extends EntryChanged {
-  /** The test at the provider, if the entry has a rotate rule and was changed. */
+  /**
+   * The result of testing the restored value against its provider. Set only if the entry has a `rotate` rule and was
+   * changed.
+   */
   readonly login?: LoginCheck
 }
 
@@ -74,13 +77,16 @@ async function restoreVersion(
   return changeFields(session, { entry, content, changes, restored: old.data }, options)
 }
 
-/** A deleted version cannot be compared before its deletion is taken back, so that is a question of its own. */
+/**
+ * Undeletes a version, with its own confirmation. This is a separate step because a deleted version cannot be read for
+ * comparison.
+ */
 function makeReadable(session: Session, entry: Entry, version: number, options: ChangeOptions): Promise<EntryChanged> {
   const save = async (): Promise<number> => {
     await withStore(session, entry, (kv, seen) => undeleteStored(kv, seen, version))
     return versionOf(entry)
   }
-  const notes = [`version ${version} is deleted: this first step only makes it readable again`]
+  const notes = [`version ${version} is deleted, so this first step only undeletes it`]
   return propose(
     session,
     { action: 'restore', entry, edits: new FileEdits(session), fields: [], notes, undo: null, save, finish: () => [] },
@@ -90,6 +96,6 @@ function makeReadable(session: Session, entry: Entry, version: number, options: 
 
 function noVersion(session: Session, entry: Entry, version: number): CommandError {
   return new CommandError('entry-version', `Vault has no version ${version} of ${titleOf(entry)}`, {
-    hint: `\`plenum history ${nameOf(session, entry)}\` shows those that it has`,
+    hint: `run \`plenum history ${nameOf(session, entry)}\` to list the available versions`,
   })
 }

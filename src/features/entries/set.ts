@@ -1,4 +1,4 @@
-/** Sets or removes one field of an entry, from a text that somebody enters. */
+/** Sets one field of an entry from user input, or removes the field. */
 import { CONNECTION_FIELDS, formOf, isJsonObject, isSecretField, parseJsonText } from '../../airflow/index.ts'
 import { assembleData, flattenData, joinFieldPath, splitFieldPath, URI_FIELD } from '../../hub/index.ts'
 import { readUriText } from '../../hub/connection-text.ts'
@@ -14,11 +14,20 @@ import { typeOf } from '../../core/entries/secrecy.ts'
 import { fieldOfLabel, noField } from './show.ts'
 
 export interface FieldValue {
-  /** `password`, `extra.sslmode`, or a form's label such as `Database`; `extra` and `uri` replace all that they hold. A variable needs none. */
+  /**
+   * The field to set: `password`, `extra.sslmode`, or a form label such as `Database`. Setting `extra` or `uri`
+   * replaces all the fields that they cover. Optional for a variable.
+   */
   readonly field?: string | undefined
-  /** Null removes the field. A function is called once entry and field are found. */
+  /**
+   * The new value, or null to remove the field. If this is a function, it is called after the entry and field are
+   * resolved.
+   */
   readonly value: Sensitive<string> | null | ((question: string, isSecret: boolean) => Promise<Sensitive<string>>)
-  /** Whether the text for a key of `extra` is JSON. Default: only where that key holds something else than text. */
+  /**
+   * Whether to parse the value for a key of `extra` as JSON. By default, it is parsed only if the key's value is not a
+   * string.
+   */
   readonly isJson?: boolean | undefined
 }
 
@@ -45,8 +54,8 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
     const blocking = above.find((one) => fields.has(one) && !isJsonObject(fields.get(one)?.reveal()))
     if (blocking !== undefined)
       throw badValue(
-        `${visible(blocking)} is stored as one value, which this would replace`,
-        'set that field as a whole',
+        `cannot set a nested key: ${visible(blocking)} is stored as a single value, which would be overwritten`,
+        'set the whole field instead',
       )
     const isSecret =
       entry.declared?.fields.get(field)?.kind !== 'literal' &&
@@ -74,10 +83,13 @@ function fieldsOfUri(id: string, uri: Sensitive<string>): Values {
   return reading.fields
 }
 
-/** A key with dots, such as `extra.bootstrap.servers`, needs no escapes where the entry or its type has it. */
+/**
+ * Resolves the user's input to a field path. Dots in a key, as in `extra.bootstrap.servers`, need no escaping if the
+ * entry or its type already has that key.
+ */
 function fieldMeant(entry: Entry, type: string, given: string | undefined, known: readonly string[]): string {
   const field = given ?? (entry.kind === 'variable' ? 'value' : '')
-  const usual = {
+  const standard = {
     connection: [
       ...CONNECTION_FIELDS,
       URI_FIELD,
@@ -86,7 +98,7 @@ function fieldMeant(entry: Entry, type: string, given: string | undefined, known
     variable: ['value'],
     secret: [],
   }
-  const all = [...known, ...usual[entry.kind]]
+  const all = [...known, ...standard[entry.kind]]
   const found = all.includes(field) ? field : all.find((one) => splitFieldPath(one).join('.') === field)
   const meant = found ?? fieldOfLabel(entry, type, field, known)
   if (meant !== undefined) return meant
@@ -109,13 +121,13 @@ function asJson(field: string, text: Sensitive<string>): Value {
   const parsed = parseJsonText(text.reveal())
   if (field === 'extra' && !isJsonObject(parsed?.value))
     throw badValue(
-      'extra has to be a JSON object',
-      'for example {"sslmode": "require"}; or set one key, as extra.sslmode',
+      'extra must be a JSON object',
+      'use a format such as {"sslmode": "require"}, or set a single key such as extra.sslmode',
     )
   if (parsed === undefined)
     throw badValue(
-      `${visible(field)} takes JSON, and this is none`,
-      'for example 30, true, ["a"], or a text in double quotes',
+      `the value for ${visible(field)} must be valid JSON`,
+      'use a value such as 30, true, ["a"] or a string in double quotes',
     )
   return text.map(parseExactJson)
 }

@@ -1,4 +1,4 @@
-/** Shows one entry: its fields with secrets masked, or one value on request. */
+/** Shows one entry's fields with secrets masked, or reveals a single value on request. */
 import { CONNECTION_FIELDS, fieldLabelled, nearestWord } from '../../airflow/index.ts'
 import { joinFieldPath, splitFieldPath, textOf } from '../../hub/index.ts'
 import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
@@ -13,7 +13,7 @@ import { readWriters, traceOfNewest } from '../../core/entries/writers.ts'
 import { denied } from '../../core/entries/refusals.ts'
 
 export interface ShownEntry extends EntrySummary {
-  /** A masked value is null. */
+  /** The entry's fields. `value` is null if it is masked. */
   readonly fields: readonly { readonly name: string; readonly value: string | null; readonly source: string }[]
 }
 
@@ -39,14 +39,18 @@ export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Pr
   })
 }
 
-/** What is no text comes as JSON. @throws {CommandError | VaultError} */
+/**
+ * Returns the value of one field. A value that is not a string is returned as JSON.
+ * @throws {CommandError | VaultError}
+ */
 export function revealField(
   hub: OpenHub,
   name: string,
   field: string,
   options: EntryOptions,
 ): Promise<Sensitive<string>> {
-  // This is no mere look, which may use a copy of the store: the audit log has to have it.
+  // Use a `change` session so that the read appears in the audit log. A read-only session may use a copy of the store
+  // instead.
   return inSession(hub, options, 'change', async (session) => {
     const entry = await findEntry(session, name, 'or-copy')
     const content = await readContent(session, entry)
@@ -63,13 +67,15 @@ export function revealField(
   })
 }
 
-/** In the order of Airflow's own form. */
+/** Sorts the fields in the order of Airflow's connection form. */
 export function inOrder(fields: Values): Values {
   const rank = (name: string): number => CONNECTION_FIELDS.findIndex((one) => one === splitFieldPath(name)[0])
   return new Map([...fields].sort(([a], [b]) => rank(a) - rank(b)))
 }
 
-/** The field that a form shows under this label. Forms show a key that the type does not have without `extra.` before it. */
+/**
+ * Returns the field that forms show under this label. Forms show custom keys of `extra` without the `extra.` prefix.
+ */
 export function fieldOfLabel(
   { kind }: Entry,
   type: string,
@@ -80,17 +86,21 @@ export function fieldOfLabel(
   const keys = fieldLabelled(type, label)
   const labelled = keys && joinFieldPath(keys)
   const inExtra = known.find((one) => splitFieldPath(one).join('.') === `extra.${label}`)
-  // If the entry has both, the label is ambiguous, and the user has to give the field's name.
+  // If the label matches both a standard field and a key of `extra`, it is ambiguous, so the user must specify the
+  // field's name.
   if (labelled === undefined || inExtra === undefined || labelled === inExtra) return labelled ?? inExtra
   return undefined
 }
 
-/** The message does not repeat the name, which may be a value in the wrong place. */
+/**
+ * Creates the error for an unknown field. The message omits the name, because the user may have typed a secret in its
+ * place.
+ */
 export function noField(entry: Entry, field: string, known: readonly string[]): CommandError {
   const nearest = nearestWord(field, known) ?? known.find((one) => one === `extra.${field}`)
   return new CommandError(
     'entry-field',
-    field === '' ? `name a field of ${titleOf(entry)}` : `${titleOf(entry)} has no such field`,
+    field === '' ? `specify a field of ${titleOf(entry)}` : `${titleOf(entry)} has no such field`,
     {
       hint: visible(
         nearest === undefined ? `valid fields: ${[...new Set(known)].join(', ')}` : `did you mean ${nearest}?`,

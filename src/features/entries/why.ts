@@ -1,4 +1,4 @@
-/** Makes one look-up step by step as Airflow does, and says why it fails and what mends it. No value leaves here. */
+/** Repeats an Airflow lookup step by step, and explains why it fails and how to fix it. Never returns secret values. */
 import {
   checkConnectionId,
   checkVariableKey,
@@ -49,7 +49,7 @@ interface LookupStep {
 }
 
 interface Verdict {
-  /** `unknown`: this token may not see enough to tell. */
+  /** `unknown` means that the user's token cannot see enough to determine the outcome. */
   readonly outcome: 'found' | 'not-found' | 'unknown'
   readonly reason: string | null
   readonly mend: string | null
@@ -58,13 +58,13 @@ interface Verdict {
 export interface ExplainedLookUp extends Verdict {
   readonly kind: ObjectKind
   readonly id: string
-  /** What a task is told, unless its environment or Airflow's database has the id. */
+  /** The error that a task gets, unless the id is defined in its environment or in Airflow's database. */
   readonly message: string | null
   readonly steps: readonly LookupStep[]
 }
 
 export interface LookupOptions extends EntryOptions {
-  /** Where teams are apart: the project whose task asks. Default: the one that has the entry. */
+  /** With `teams: apart`, the project whose task performs the lookup. Defaults to the project that owns the entry. */
   readonly project?: string | undefined
 }
 
@@ -72,26 +72,29 @@ interface Asked {
   readonly kind: ObjectKind
   readonly id: string
   readonly entry: Entry | undefined
-  /** What was probably meant, if there is no such entry. */
+  /** The closest match, if the requested entry does not exist. */
   readonly near: Entry | undefined
   readonly role: HubRole
 }
 
 const RATE_LIMITED: Verdict = {
   outcome: 'unknown',
-  reason: "a rate limit quota refused the request; Airflow's reads may be refused in the same way",
+  reason: "Vault rejected the request because of a rate limit quota, which may also affect Airflow's reads",
   mend: 'try again later, or raise the quota',
 }
 
-/** @throws {CommandError} for a wrong call. A Vault that fails is an answer. */
+/**
+ * Explains how Airflow looks up an id. Vault failures are reported in the result instead of being thrown.
+ * @throws {CommandError} for invalid arguments.
+ */
 export async function explainLookUp(hub: OpenHub, name: string, options: LookupOptions): Promise<ExplainedLookUp> {
   if (options.project !== undefined) requireProject(hub.hub, options.project)
   const { kind: given, id } = parseName(name)
   const declared = given ?? hub.hub.entries.find((one) => one.id === id)?.kind
   if (declared === 'secret')
     throw wrongCall(
-      "Airflow does not look up a project's own secrets",
-      '`plenum verify` checks that the project reads them',
+      'Airflow does not look up service secrets',
+      'run `plenum verify` to check that the project can read its service secrets',
     )
   let kind = declared ?? 'connection'
   const steps: LookupStep[] = []
@@ -105,11 +108,11 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
       const project = options.project ?? (entry === undefined ? near?.project : projectReading(hub.hub, entry))
       const access = accessOf(hub.hub, hub.target)
       const role = roleOf(access, project === undefined ? centralReader(hub.hub) : readerOfProject(hub.hub, project))
-      const asker = await askerFor(session, access, role)
+      const reader = await askerFor(session, access, role)
       try {
-        return await replay(session, asker, { kind, id, entry, near, role }, steps)
+        return await replay(session, reader, { kind, id, entry, near, role }, steps)
       } finally {
-        await asker.close()
+        await reader.close()
       }
     })
   } catch (error) {
@@ -120,7 +123,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
       error.code === 'vault-rate-limited'
         ? RATE_LIMITED
         : fails(
-            'Vault fails here; if it fails for Airflow too, Airflow goes on, perhaps to an old value',
+            "the request to Vault failed; if Airflow's request fails too, Airflow falls back to its other sources and may get an old value",
             describeFailure(error).problems[0]?.hint,
           )
   }
@@ -134,18 +137,18 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
   }
 }
 
-async function replay(session: Session, asker: Asker, asked: Asked, steps: LookupStep[]): Promise<Verdict> {
+async function replay(session: Session, reader: Asker, asked: Asked, steps: LookupStep[]): Promise<Verdict> {
   const { kind, id, role } = asked
   const wrong = kind === 'connection' ? checkConnectionId(id) : checkVariableKey(id)
   if (wrong?.severity === 'error' && asked.entry === undefined)
     return asked.near === undefined ? fails(wrong.text, wrong.hint) : whyAbsent(session, asked)
   steps.push({
     step: 'sign in',
-    status: asker.limit === undefined ? 'ok' : 'unchecked',
-    text: asker.limit ?? `as ${role.name}`,
+    status: reader.limit === undefined ? 'ok' : 'unchecked',
+    text: reader.limit ?? `as ${role.name}`,
   })
   try {
-    return await askFolders(session, asker, asked, steps)
+    return await askFolders(session, reader, asked, steps)
   } catch (error) {
     if (!(error instanceof VaultError) || !isOfLogin(error) || error.code === 'vault-rate-limited') throw error
     const why = await explainLogin(session, role, error)
@@ -157,10 +160,10 @@ async function replay(session: Session, asker: Asker, asked: Asked, steps: Looku
   }
 }
 
-/** Undefined if Vault failed, and did not refuse the login. */
+/** Explains why Vault rejected the login. Returns undefined if the error was not a rejected login. */
 async function explainLogin(session: Session, role: HubRole, error: VaultError): Promise<RefusedLogin | undefined> {
   if (error.code !== 'vault-denied' && error.code !== 'vault-bad-request') return undefined
-  if (role.login !== undefined) return { text: 'its token is refused', hint: refusedTokenHint(role.login) }
+  if (role.login !== undefined) return { text: 'Vault rejected its token', hint: refusedTokenHint(role.login) }
   const { endpoint, client, signal } = session
   const files = roleFiles(session, role, endpoint.storeId)
   const stored = files && readCredentials(files)
@@ -170,23 +173,24 @@ async function explainLogin(session: Session, role: HubRole, error: VaultError):
   )
 }
 
-async function askFolders(session: Session, asker: Asker, asked: Asked, steps: LookupStep[]): Promise<Verdict> {
+async function askFolders(session: Session, reader: Asker, asked: Asked, steps: LookupStep[]): Promise<Verdict> {
   const { kind, id, role } = asked
   let isHidden = false
   for (const path of foldersAsked(session.hub, role.purpose, kind).map((folder) => `${folder}/${id}`)) {
-    const answer = await asker.ask({ kind, path })
+    const answer = await reader.ask({ kind, path })
     const [status, text] = ANSWERS[typeof answer === 'object' ? 'found' : (answer ?? 'absent')]
     steps.push({ step: 'ask Vault', status, text: `GET ${session.mount}/data/${path}: ${text}` })
     isHidden ||= answer === 'hidden'
-    if (answer === 'refused') return fails(`${role.name} may not read its path`, deniedHint(role.name))
+    if (answer === 'refused')
+      return fails(`${role.name} is not allowed to read the entry's path`, deniedHint(role.name))
     if (typeof answer !== 'object') continue
     const loss = lossOf(session.hub, asked, answer)
     const problems = answer.data === undefined ? [] : problemsOfData(asked, answer.data)
     const malformed = loss === undefined ? problems.find(({ severity }) => severity === 'error') : undefined
     const fine =
       answer.data === undefined
-        ? 'the names of its fields are right; its values were not checked'
-        : `provider ${session.hub.airflow.provider} takes it`
+        ? 'field names are valid (values were not checked)'
+        : `valid for provider ${session.hub.airflow.provider}`
     steps.push({ step: `make a ${kind}`, status: loss === undefined ? 'ok' : 'failed', text: loss ?? fine })
     if (malformed !== undefined) {
       steps.push({ step: 'use it', status: 'failed', text: malformed.text })
@@ -194,14 +198,14 @@ async function askFolders(session: Session, asker: Asker, asked: Asked, steps: L
     }
     return loss === undefined
       ? { outcome: 'found', reason: null, mend: null }
-      : fails(`Vault has it, but ${loss}`, `correct that with \`plenum edit ${nameOf(session, asked)}\``)
+      : fails(`the entry exists in Vault, but ${loss}`, `fix it with \`plenum edit ${nameOf(session, asked)}\``)
   }
   if (!isHidden || (asked.entry !== undefined && !isLive(asked.entry.stored))) return whyAbsent(session, asked)
   if (asked.near !== undefined) return { ...whyAbsent(session, asked), outcome: 'unknown' }
   return {
     outcome: 'unknown',
-    reason: 'this token may not see every path that Airflow asks',
-    mend: `ask the hub's operator to look it up; if it is new, \`plenum add ${kind} ${id}\` adds it`,
+    reason: 'your token cannot access all the paths that Airflow checks',
+    mend: `ask the hub's operator to check the entry, or run \`plenum add ${kind} ${id}\` if it does not exist yet`,
   }
 }
 
@@ -209,32 +213,35 @@ const ANSWERS = {
   found: ['ok', '200'],
   absent: ['failed', '404'],
   refused: ['failed', '403'],
-  hidden: ['unchecked', 'this token may not see it'],
+  hidden: ['unchecked', 'not visible to your token'],
 } as const
 
 function whyAbsent(session: Session, { kind, id, entry, near, role }: Asked): Verdict {
-  if (near?.id === id) return fails(`this is the id of a ${near.kind}`, `ask for a ${near.kind} in the DAG`)
+  if (near?.id === id) return fails(`this id belongs to a ${near.kind}`, `read it as a ${near.kind} in the DAG`)
   if (near !== undefined)
     return fails(
-      `the hub has ${titleOf(near)}, and Vault takes an id letter by letter`,
-      `write ${visible(near.id)} in the DAG`,
+      `the hub has ${titleOf(near)}, but Vault requires an exact match of the id`,
+      `use the id ${visible(near.id)} in the DAG`,
     )
-  if (entry === undefined) return fails(`the hub has no such ${kind}`, `\`plenum add ${kind} ${id}\` adds it`)
+  if (entry === undefined) return fails(`the hub has no such ${kind}`, `run \`plenum add ${kind} ${id}\` to add it`)
   if (!isLive(entry.stored)) {
     const { message, hint } = missing(session, entry)
     return fails(message, hint)
   }
   if (entry.declared === undefined)
     return fails(
-      `it lies at ${entry.path}, where ${role.name} does not look`,
-      'declare it in a project as external, and run `plenum apply`',
+      `the entry is stored at ${entry.path}, which ${role.name} does not check`,
+      'declare the entry as external in a project, then run `plenum apply`',
     )
   if (isMeantFor(role.purpose, entry.declared))
-    return fails('it is shared, but its copy is missing', '`plenum apply` writes it')
+    return fails(
+      'the entry is shared, but its shared copy is missing from Vault',
+      'run `plenum apply` to write the copy',
+    )
   const sharing = 'project' in role.purpose ? `share_with: [${role.purpose.project}]` : 'shared: true'
   return fails(
-    `it belongs to project ${entry.project}, which does not share it`,
-    `add  ${sharing}  to its declaration, and run \`plenum apply\``,
+    `the entry belongs to project ${entry.project}, which does not share it`,
+    `add \`${sharing}\` to the entry's declaration, then run \`plenum apply\``,
   )
 }
 
@@ -251,10 +258,14 @@ async function nearestTo(session: Session, id: string): Promise<Entry | undefine
 
 function laterSteps({ hub, env, files }: OpenHub, kind: ObjectKind, id: string): LookupStep[] {
   const name = kind === 'connection' ? connectionEnvName(id) : variableEnvName(id)
-  const here = readEnvLayers(hub.envFiles, env, files).get(name) === undefined ? '' : '; on this machine it is set'
+  const here = readEnvLayers(hub.envFiles, env, files).get(name) === undefined ? '' : ' (it is set on this machine)'
   return [
-    { step: 'environment', status: 'unchecked', text: `Airflow's ${name} cannot be seen from here${here}` },
-    { step: 'database', status: 'unchecked', text: "Airflow's own table cannot be seen from here" },
+    {
+      step: 'environment',
+      status: 'unchecked',
+      text: `cannot check whether ${name} is set in Airflow's environment${here}`,
+    },
+    { step: 'database', status: 'unchecked', text: "Airflow's database cannot be checked from here" },
   ]
 }
 

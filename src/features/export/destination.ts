@@ -1,4 +1,4 @@
-/** Checks where an export goes, and writes it there. */
+/** Validates an export's destination and writes the export to it. */
 import { existsSync, fchmodSync, fstatSync, lstatSync, realpathSync, renameSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -12,44 +12,51 @@ export interface Permissions {
   readonly processEnv: NodeJS.ProcessEnv
 }
 
-/** @throws {CommandError} if the export may not be written to this file. */
+/** @throws {CommandError} if it is not safe to write the export to this file. */
 export function checkFile(path: string, permissions: Permissions): void {
-  const there = lstatSync(path, { throwIfNoEntry: false })
-  if (there?.isSymbolicLink() === true)
-    throw refused(`${path} is a symbolic link`, 'name the file itself, or leave out --out to write to a pipe')
-  if (there?.isFile() === false || path.endsWith('/'))
-    throw refused(`${path} is not a regular file`, 'name a file, or leave out --out to write to a pipe')
+  const existing = lstatSync(path, { throwIfNoEntry: false })
+  if (existing?.isSymbolicLink() === true)
+    throw refused(`${path} is a symbolic link`, "specify the link's target, or omit --out to write to a pipe")
+  if (existing?.isFile() === false || path.endsWith('/'))
+    throw refused(`${path} is not a regular file`, 'specify a regular file, or omit --out to write to a pipe')
   if (!existsSync(dirname(path))) throw refused(`the folder ${dirname(path)} does not exist`, 'create it first')
   checkGit(join(realpathSync(dirname(path)), basename(path)), permissions)
-  if (there !== undefined && permissions.overwrite !== true)
-    throw refused(`${path} exists`, 'choose another name, or pass --overwrite')
+  if (existing !== undefined && permissions.overwrite !== true)
+    throw refused(`${path} already exists`, 'choose another name, or pass --overwrite')
 }
 
-/** Writes the file whole, with mode 0600. Follows no link, even one that has appeared since `checkFile`. */
+/** Writes the file atomically with mode 0600. Never follows a symlink, even one created after `checkFile` ran. */
 export function writeExport(path: string, text: Sensitive<string>, { overwrite = false }: Permissions): void {
   const exclusive = { mode: 0o600, flag: 'wx' }
-  writeWhole(path, (beside) => {
-    writeFileSync(beside, `${text.reveal()}\n`, { ...exclusive, flush: true })
+  writeWhole(path, (temporary) => {
+    writeFileSync(temporary, `${text.reveal()}\n`, { ...exclusive, flush: true })
     if (!overwrite) writeFileSync(path, '', exclusive)
-    renameSync(beside, path)
+    renameSync(temporary, path)
   })
 }
 
-/** Gives a file to which the shell has redirected the output the protection of `--out`. @throws {CommandError} */
+/**
+ * Applies the protections of `--out` (the git check and mode 0600) to a file that the shell redirected the output to.
+ * @throws {CommandError}
+ */
 export function protectRedirection(descriptor: number, permissions: Permissions): void {
   const stats = fstatSync(descriptor)
   if (!stats.isFile() || stats.nlink === 0) return
   const link = `/proc/self/fd/${descriptor}`
   if (existsSync(link)) checkGit(realpathSync(link), permissions)
   else if (permissions.allowTracked !== true)
-    throw refused('cannot tell whether git would track the file that the output is redirected to', 'use --out FILE')
+    throw refused(
+      'cannot determine whether git would track the file that the output is redirected to',
+      'use --out FILE',
+    )
   fchmodSync(descriptor, 0o600)
 }
 
 function checkGit(path: string, { allowTracked = false, processEnv }: Permissions): void {
   if (allowTracked) return
-  const hint = 'write it outside the repository or to a file that git ignores, or pass --allow-tracked'
-  if (mayBeTracked(path, processEnv)) throw refused(`${path} is tracked by git, or git cannot tell`, hint)
+  const hint = 'choose a file outside the repository or one that git ignores, or pass --allow-tracked'
+  if (mayBeTracked(path, processEnv))
+    throw refused(`${path} is tracked by git, or its git status could not be determined`, hint)
   if (isOpenToGit(path, processEnv)) throw refused(`git would track ${path}`, hint)
 }
 

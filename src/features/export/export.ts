@@ -1,7 +1,7 @@
 /**
- * Exports what Airflow would get from Vault.
+ * Exports the values that Airflow would read from Vault.
  *
- * Invariant: each entry of the scope is in the export, or is named as left out.
+ * Invariant: every selected entry is either exported or reported as omitted.
  */
 import { type ExportedConnection, exportedConnection, providerOf, readStoredVariable } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -35,7 +35,8 @@ const KINDS: Readonly<Record<ExportFormat, readonly ObjectKind[]>> = {
 export async function exportEntries(hub: OpenHub, options: ExportOptions): Promise<Export> {
   const { format, quoting, project, ids, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
-  // A stopped server is started, and not read from a copy of its store: the audit log has to show each read.
+  // Use a `change` session so that every read appears in the audit log. It starts a stopped server instead of reading a
+  // copy of its store.
   return inSession(hub, { observer, signal }, 'change', async (session) => {
     const { entries, ...rest } = await selectEntries(session, { kinds: KINDS[format], project, ids })
     const sorted = entries.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1))
@@ -55,14 +56,18 @@ async function readItem(session: Session, entry: Entry): Promise<Item | LeftOut>
   const named = { kind, id, project }
   const read = await unlessDenied(() => readSecret(client, mount, path, { exactNumbers: true, signal }))
   if (read === 'hidden')
-    return { ...named, reason: 'this login may not read it', hint: (await denied(session, entry, 'read')).hint }
+    return {
+      ...named,
+      reason: 'your login is not allowed to read it',
+      hint: (await denied(session, entry, 'read')).hint,
+    }
   if (read.kind !== 'found') return { ...named, reason: 'it has no value in Vault', hint: missing(session, entry).hint }
   const value = valueOf(session, entry, read.data)
   if (typeof value !== 'string') return { ...named, value }
   return { ...named, reason: visible(value), hint: `fix it with \`plenum edit ${nameOf(session, entry)}\`` }
 }
 
-/** Returns the reason if there is no value. */
+/** Returns the entry's value as Airflow reads it, or a plain string that explains why Airflow cannot read it. */
 function valueOf(
   { hub }: Session,
   { kind, id }: Entry,
@@ -70,5 +75,7 @@ function valueOf(
 ): Sensitive<ExportedConnection | string> | string {
   if (kind === 'connection') return exportedConnection(id, data, providerOf(hub.airflow.provider).generation)
   const reading = readStoredVariable(data)
-  return reading.kind === 'variable' ? reading.value : 'Airflow cannot read it: its "value" is missing or not a string'
+  return reading.kind === 'variable'
+    ? reading.value
+    : 'Airflow cannot read it: its "value" field is missing or not a string'
 }

@@ -1,4 +1,4 @@
-/** Writes connections and variables in the formats of an export, and names those that a format cannot represent. Pure. */
+/** Formats connections and variables for export, and reports those that the format cannot represent. Pure. */
 import {
   checkConnectionId,
   connectionEnvName,
@@ -20,7 +20,7 @@ export type Item = Named & { readonly value: Sensitive<ExportedConnection | stri
 export type LeftOut = Named & { readonly reason: string; readonly hint: string | undefined }
 
 export interface Formatted {
-  /** Without a final line break. */
+  /** The export's contents, without a trailing newline. */
   readonly text: Sensitive<string>
   readonly exported: readonly Named[]
   readonly leftOut: readonly LeftOut[]
@@ -28,13 +28,16 @@ export interface Formatted {
 
 type Refusal = Pick<LeftOut, 'reason' | 'hint'>
 
-/** `quoting` is for dotenv. Default: what python-dotenv, Docker Compose and shells all read alike. */
+/**
+ * Formats the items. `quoting` applies only to dotenv, and defaults to a style that python-dotenv, Docker Compose and
+ * shells all parse the same way.
+ */
 export function formatItems(items: readonly Item[], format: ExportFormat, quoting?: EnvFormat): Formatted {
   const isDotenv = format === 'dotenv'
   const byName = new Map<string, Item[]>()
   const nameOf = (item: Item): string => (isDotenv ? envName(item) : item.id)
   for (const item of items) byName.set(nameOf(item), [...(byName.get(nameOf(item)) ?? []), item])
-  // Ids that differ only in case share one line of a dotenv file.
+  // A set, because ids that differ only in case produce the same dotenv line.
   const lines = new Set<string>()
   const exported: Named[] = []
   const leftOut: LeftOut[] = []
@@ -51,7 +54,7 @@ export function formatItems(items: readonly Item[], format: ExportFormat, quotin
   return { text: sensitive(text), exported, leftOut }
 }
 
-const DOTENV_HEAD = '# Written by plenum export. It holds secrets: never commit it.'
+const DOTENV_HEAD = '# Written by plenum export. This file contains secrets: never commit it.'
 const USE_JSON = 'use `plenum export connections` or `plenum export variables`'
 
 function canShareLine(item: Item, other: Item): boolean {
@@ -60,23 +63,31 @@ function canShareLine(item: Item, other: Item): boolean {
 
 function collision(item: Item, twin: Item): Refusal {
   return twin.id === item.id
-    ? { reason: 'another team has the same id', hint: 'export each team with --project' }
-    : { reason: `${visible(twin.id)} has another value, and would also be ${visible(envName(item))}`, hint: USE_JSON }
+    ? { reason: 'another team has an entry with the same id', hint: 'export each team separately with --project' }
+    : { reason: `${visible(twin.id)} also maps to ${visible(envName(item))} but has a different value`, hint: USE_JSON }
 }
 
-/** A variable is always a JSON string: Airflow would reformat any other value, and Airflow 3 unwraps `{"value": …}`. */
+/**
+ * Formats one JSON member. A variable is always written as a string, because Airflow would reformat any other value and
+ * Airflow 3 unwraps `{"value": …}`.
+ */
 function jsonMember({ kind, id, value }: Item): string | Refusal {
   const reason = kind === 'connection' ? skippedByImport(id) : undefined
   if (reason !== undefined) return { reason, hint: 'rename it with `plenum rename`' }
   return asciiJson(`\n  ${JSON.stringify(id)}: ${JSON.stringify(value.reveal(), null, 2).replaceAll('\n', '\n  ')}`)
 }
 
-/** Why `airflow connections import` would skip this id. It would still exit with status 0. */
+/**
+ * Returns the reason why `airflow connections import` would skip this id, if any. That command exits with status 0 even
+ * when it skips ids.
+ */
 function skippedByImport(id: string): string | undefined {
-  return checkConnectionId(id)?.text ?? (id.includes('..') ? 'Airflow 3.3 does not import an id with ".."' : undefined)
+  return (
+    checkConnectionId(id)?.text ?? (id.includes('..') ? 'Airflow 3.3 does not import ids that contain ".."' : undefined)
+  )
 }
 
-/** Airflow opens the file in the encoding of its locale. */
+/** Escapes non-ASCII characters, because Airflow opens the file with its locale's encoding. */
 function asciiJson(json: string): string {
   return json.replaceAll(/[^\n -~]/g, unicodeEscape)
 }
@@ -90,30 +101,36 @@ function envName({ kind, id }: Named): string {
 }
 
 function envLine(item: Item, quoting: EnvFormat | undefined): string | Refusal {
-  // A shell would take a line with any other name for a command, and print its value in the error.
+  // A shell would run a line with an invalid variable name as a command, and print the value in its error message.
   if (!(quoting === 'compose' ? /^[\w.-]+$/ : /^\w+$/).test(item.id)) {
-    const hint = /^[\w.-]+$/.test(item.id) ? `add --quoting compose, or ${USE_JSON}` : USE_JSON
-    return { reason: 'its id cannot be part of the name of an environment variable', hint }
+    const hint = /^[\w.-]+$/.test(item.id) ? `pass --quoting compose, or ${USE_JSON}` : USE_JSON
+    return { reason: 'its id is not valid in an environment variable name', hint }
   }
-  const clear = item.value.reveal()
-  const text = typeof clear === 'string' ? clear : connectionJson(clear)
+  const plaintext = item.value.reveal()
+  const text = typeof plaintext === 'string' ? plaintext : connectionJson(plaintext)
   if (!fitsFormat(sensitive(text), quoting ?? 'shell'))
-    return { reason: 'it is over 64 KiB, or has a character that an environment variable cannot hold', hint: USE_JSON }
+    return {
+      reason: 'its value is larger than 64 KiB or contains a character that is not allowed in an environment variable',
+      hint: USE_JSON,
+    }
   if (quoting !== undefined) return ENV_LINES[quoting](envName(item), text)
   const quoted = portableQuote(text)
   if (quoted !== undefined) return `${envName(item)}=${quoted}`
   return {
-    reason: 'python-dotenv, Docker Compose and shells would not all read its value alike',
-    hint: 'choose one reader with --quoting compose, shell or systemd',
+    reason: 'its value cannot be quoted in a way that works for python-dotenv, Docker Compose and shells',
+    hint: 'choose one target with --quoting compose, shell or systemd',
   }
 }
 
-/** JSON that `portableQuote` can always quote, because its strings have no character that a reader interprets. */
+/**
+ * Serializes a connection as JSON that `portableQuote` can always quote, by escaping every character that a dotenv
+ * parser would interpret.
+ */
 function connectionJson({ port, extra, ...texts }: ExportedConnection): string {
   return asciiJson(
     JSON.stringify({
       ...texts,
-      // `from_json` drops the number 0.
+      // Write port 0 as a string, because Airflow's `from_json` drops the number 0.
       port: port === 0 ? '0' : port,
       extra: extra !== undefined && numbersSurvive(extra) ? JSON.parse(extra) : extra,
     }).replaceAll(/\\.|['$]/g, (found) => (/^\\[^\\]/.test(found) ? found : unicodeEscape(found))),
@@ -121,9 +138,11 @@ function connectionJson({ port, extra, ...texts }: ExportedConnection): string {
 }
 
 /**
- * In single quotes python-dotenv and Compose take a backslash for an escape before a quote, python-dotenv also before a
- * backslash. In double quotes only python-dotenv keeps the backslash of `\$`. It expands `${` in both, and reads a
- * carriage return as a line feed.
+ * Quotes a value so that python-dotenv, Compose and shells all parse it the same way. Returns undefined if that is
+ * impossible. The differences are:
+ * - In single quotes, python-dotenv and Compose treat `\'` as an escape, and python-dotenv also `\\`.
+ * - In double quotes, only python-dotenv keeps the backslash of `\$`.
+ * - python-dotenv expands `${` in both kinds of quotes, and reads a carriage return as a line feed.
  */
 function portableQuote(text: string): string | undefined {
   if (/\$\{|\r/.test(text)) return undefined

@@ -1,4 +1,7 @@
-/** Finds the entries of an export in plenum.yaml and Vault's metadata, and what this login cannot see. Reads no value. */
+/**
+ * Selects the entries to export from plenum.yaml and Vault's metadata, and detects folders that the user's login cannot
+ * fully see. Reads no values.
+ */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { locate, placesOf } from '../../core/apply/index.ts'
@@ -12,15 +15,15 @@ import { entriesSharedWith } from '../../core/entries/team-copies.ts'
 export interface Scope {
   readonly kinds: readonly ObjectKind[]
   readonly project?: string | undefined
-  /** Ids, or `variable:id`. Empty for all. */
+  /** The ids to export, optionally qualified as in `variable:id`. If empty, all entries are exported. */
   readonly ids: readonly string[]
 }
 
 export interface Selection {
   readonly entries: readonly Entry[]
-  /** Folders in which this login may have missed entries of the scope that plenum.yaml does not declare. */
+  /** Folders that may contain matching undeclared entries that the user's login cannot see. */
   readonly unseenFolders: readonly string[]
-  /** The number of service secrets, which are in none of Airflow's formats. */
+  /** The number of service secrets, which cannot be exported in Airflow's formats. */
   readonly serviceSecrets: number
 }
 
@@ -34,7 +37,7 @@ export async function selectEntries(session: Session, scope: Scope): Promise<Sel
     ({ path, declared, stored }) => !hidden.has(path) && (declared !== undefined || isLive(stored)),
   )
   const own = [...visibleEntries, ...hidden.values()].filter((one) => project === undefined || one.project === project)
-  // A team's own entry hides a shared one with the same id from its DAGs.
+  // For a team's DAGs, the team's own entry takes precedence over a shared entry with the same id.
   const shared = (project === undefined ? [] : entriesSharedWith(hub, project)).filter(
     ({ kind, id }) => !own.some((one) => one.kind === kind && one.id === id),
   )
@@ -59,7 +62,10 @@ export async function selectEntries(session: Session, scope: Scope): Promise<Sel
   }
 }
 
-/** Empty for the copy of a declared entry. */
+/**
+ * Returns the entry at a path that the login cannot read. Returns an empty list if the path is a shared copy of a
+ * declared entry.
+ */
 function hiddenEntry(hub: Hub, path: string): Entry[] {
   const declared = hub.entries.find((one) => one.path === path)
   if (declared !== undefined) return [declaredEntry(declared, undefined)]
@@ -73,25 +79,27 @@ async function entriesNamed(session: Session, scope: Scope, wanted: readonly Ent
   const { kind, id } = parseName(name)
   const known = wanted.filter((one) => one.id === id && (kind === undefined || one.kind === kind))
   if (known.length > 0) return known
-  // A login may read an entry in a folder that it may not list.
+  // Look up the entry directly, because a login may be able to read an entry without being able to list its folder.
   const entry = await findEntry(session, name, 'or-copy')
   if (entry.kind === 'secret')
-    throw wrongCall(`${visible(id)} is a service secret`, '`plenum env` writes the secrets of a project')
+    throw wrongCall(`${visible(id)} is a service secret`, "use `plenum env` to export a project's service secrets")
   if (!scope.kinds.includes(entry.kind))
     throw wrongCall(`${visible(id)} is a ${entry.kind}`, `use \`plenum export ${entry.kind}s\``)
   if (scope.project !== undefined && entry.project !== scope.project)
     throw new CommandError('entry-unknown', `${titleOf(entry)} is not in project ${scope.project}`, {
-      hint: 'leave out --project',
+      hint: 'omit --project',
     })
   return [entry]
 }
 
-/** Where teams are apart, Airflow reads nothing outside of their folders. */
+/**
+ * With `teams: apart`, drops the entries outside the team folders with a warning, because Airflow does not read them.
+ */
 function inAirflowFolders({ hub, observer }: Session, entries: readonly Entry[]): Entry[] {
   if (hub.teams !== 'apart') return [...entries]
   const places = placesOf(hub, teamFolders(hub))
   const outside = new Set(entries.filter(({ path }) => locate(places, path)?.team === undefined))
   for (const { path } of outside)
-    warn(observer, `${visible(path)} is not exported: it is in no team's folder, so Airflow does not read it`)
+    warn(observer, `skipped ${visible(path)}: it is not in a team's folder, so Airflow does not read it`)
   return entries.filter((one) => !outside.has(one))
 }

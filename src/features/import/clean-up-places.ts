@@ -1,7 +1,4 @@
-/**
- * Gives a clean-up, and its undoing, access to what they change: the undo records in Vault, the database, and files on
- * the disk.
- */
+/** Provides what a clean-up and its undo need to access: the undo records in Vault, the database and files on disk. */
 import { readFileSync } from 'node:fs'
 import type { AirflowDatabase } from '../../airflow/db/index.ts'
 import { type FileAccess, FinishError, type FinishPorts, type UndoStore } from '../../sources/clean-up/index.ts'
@@ -26,7 +23,7 @@ const DISK: FileAccess = {
   read: (path) => readFileSync(path),
   replace(path, before, after) {
     if (!readFileSync(path).equals(before))
-      throw new FinishError('finish-file-changed', `${shown(path)} was edited at the same time`)
+      throw new FinishError('finish-file-changed', `${shown(path)} was modified while Plenum was updating it`)
     writePublicFile(path, after)
   },
 }

@@ -1,6 +1,6 @@
 /**
- * Cleans up after an import: removes from its sources what has been proved to be in Vault. Everything that is removed
- * is saved in Vault first. If a clean-up is killed and run again, it finishes what it had begun.
+ * Cleans up after an import by removing values from their sources once they are verified to be in Vault. Everything
+ * that is removed is first saved in an undo record in Vault. An interrupted clean-up resumes when it is run again.
  */
 import { randomBytes } from 'node:crypto'
 import { type AirflowDatabase, emptiedColumns } from '../../airflow/db/index.ts'
@@ -39,9 +39,7 @@ import { databaseOfSource, openForWriting } from './sources.ts'
 import { proveImport } from './plan-and-verify.ts'
 
 export type CleanUpEvent =
-  /**
-   * An earlier clean-up was interrupted. `isOwn` means that it was about the same sources, and can be finished here.
-   */
+  /** An earlier clean-up was interrupted. `isOwn` means that it had the same sources, so this run can resume it. */
   | { readonly kind: 'interrupted'; readonly index: UndoIndex; readonly isOwn: boolean }
   | { readonly kind: 'continued'; readonly outcome: FinishOutcome }
   | { readonly kind: 'planned'; readonly plan: FinishPlan; readonly services: readonly ServiceReader[] }
@@ -59,23 +57,26 @@ export interface CleanUpOptions extends OperationOptions {
 }
 
 export interface CleanedUp {
-  /** Undefined if an earlier clean-up was interrupted, and finishing it was not approved. */
+  /** Undefined if the user declined to resume an earlier, interrupted clean-up. */
   readonly plan: FinishPlan | undefined
-  /** Earlier clean-ups that were interrupted and have been finished in this run. */
+  /** The interrupted clean-ups that this run completed. */
   readonly continued: readonly FinishOutcome[]
-  /** Undefined if there was nothing to do, or it was not approved. */
+  /** Undefined if there was nothing to do or the clean-up was not approved. */
   readonly outcome: FinishOutcome | undefined
   readonly isApproved: boolean
 }
 
-/** Whether the source has nothing left but what stays there on purpose. */
+/** Checks whether the clean-up is complete, meaning that the source contains only what was left there on purpose. */
 export function isCleanedUp({ plan, continued, outcome, isApproved }: CleanedUp): boolean {
   if (!isApproved || plan === undefined) return false
   if (plan.left.some(({ reason }) => reason === 'not-proven' || reason === 'changed')) return false
   return [...continued, outcome].every((one) => one === undefined || one.left.length === 0)
 }
 
-/** `first` is what was read from the sources. @throws {CommandError | FinishError | VaultError} */
+/**
+ * Resumes any interrupted clean-ups, then plans and runs a new one. `first` is the initial read of the sources.
+ * @throws {CommandError | FinishError | VaultError}
+ */
 export async function cleanUp(hub: OpenHub, first: OpenedImport, asked: CleanUpOptions): Promise<CleanedUp> {
   const { source, paths, options, observer, signal } = asked
   return withVault({
@@ -86,19 +87,19 @@ export async function cleanUp(hub: OpenHub, first: OpenedImport, asked: CleanUpO
     async work(endpoint, client) {
       const continued = await goOn(asked, hub, client)
       if (continued === 'not-now') return { plan: undefined, continued: [], outcome: undefined, isApproved: false }
-      // Finishing the interrupted clean-up has changed the sources, so they are read again.
+      // Resuming an interrupted clean-up changes the sources, so read them again.
       const opened = continued.length === 0 ? first : await openImport(source, paths, options, observer, signal)
       return { continued, ...(await cleanUpNow(asked, opened, endpoint, client)) }
     },
   })
 }
 
-/** Identifies the sources in undo records: the arguments of `plenum import` that name them. */
+/** Returns the label that identifies the sources in undo records: their arguments to `plenum import`. */
 function labelOf({ source, paths }: CleanUpOptions): string {
   return [source, ...paths].join(' ')
 }
 
-/** Finishes clean-ups of the same sources that were interrupted. */
+/** Resumes interrupted clean-ups of the same sources. */
 async function goOn(
   asked: CleanUpOptions,
   hub: OpenHub,
@@ -142,7 +143,8 @@ async function cleanUpNow(
   const { entries } = opened.selection
   const { hub } = opened.hub.declaring(entries)
   const kubectl = await requestedKubectl(hub, options, signal)
-  // A running Airflow loses what is removed here, so its own role must have read it.
+  // Airflow will depend on Vault for whatever is removed here, so verify it with Airflow's own role and not the user's
+  // login.
   const proof = await proveImport(hub, entries, { endpoint, kubectl, requiresReaders: true, observer, signal })
   const equal = new Set(proof.flatMap(({ kind, id, outcome }) => (outcome.kind === 'equal' ? [`${kind}:${id}`] : [])))
   const database = await openRows(opened, options)
@@ -180,7 +182,7 @@ async function openRows(
 }
 
 interface FinishFacts {
-  /** Addresses of the objects that Vault has with the same value as the source. */
+  /** The addresses of the entries whose value in Vault matches the source. */
   readonly equal: ReadonlySet<string>
   readonly readers: FoundReaders
   readonly database: AirflowDatabase | undefined

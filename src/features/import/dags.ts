@@ -1,7 +1,7 @@
 /**
- * Reads DAG files: those that `--dags` names, else those in the folders where Airflow usually has them. They show how
- * an id is spelled if its source does not keep upper and lower case, and which variables code reads from its
- * environment. Only DAGs named with `--dags` also decide which project an object goes to.
+ * Reads DAG files from `--dags`, or else from Airflow's usual folders. DAGs show the correct case of an id whose source
+ * does not preserve case, and which environment variables the code reads. Only DAGs passed with `--dags` are also used
+ * to assign entries to projects.
  */
 import { readdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -20,7 +20,7 @@ const CODE_FOLDERS = ['dags', 'plugins', 'include']
 const MAX_DAG_FILE_SIZE = 2 * 1024 * 1024
 
 /**
- * Files that are too large are left out; without an observer nobody is told.
+ * Reads the DAG files under `root`. Files that are too large are skipped, with a warning if `observer` is passed.
  * @throws {ImportError} 'import-unreadable'
  */
 export function dagFiles(root: string, observer?: Observer): DagFile[] {
@@ -37,11 +37,11 @@ export function dagFiles(root: string, observer?: Observer): DagFile[] {
     }),
   )
   if (tooLarge.length > 0 && observer !== undefined)
-    warn(observer, `${abridged(tooLarge, 1)}: larger than 2 MB, so not searched for the ids that DAGs use`)
+    warn(observer, `skipped DAG files larger than 2 MB when searching for ids: ${abridged(tooLarge, 1)}`)
   return files
 }
 
-/** The files are read when they are first needed, and only once. */
+/** Returns a function that reads the DAG files on first use and caches them. */
 export function dagsAtHand(
   options: Pick<ImportOptions, 'dags'> & EnvironmentOptions,
   sources: Pick<ReadSources, 'files' | 'airflowHome'>,
@@ -56,30 +56,30 @@ export function dagsAtHand(
 }
 
 /**
- * Reads the code folders beside the sources and those that Airflow's services mount, else the one in the Airflow home. A folder that cannot be read only
- * causes a warning, because nobody asked for it.
+ * Reads the code folders that are next to the sources or mounted by Airflow's services, falling back to `dags` in the
+ * Airflow home. An unreadable folder only causes a warning, because the user did not specify it.
  */
 function filesNearby(
   { files, airflowHome }: Pick<ReadSources, 'files' | 'airflowHome'>,
   options: EnvironmentOptions,
   observer: Observer,
 ): DagFile[] {
-  const beside = [...files.map(dirname), ...(airflowHome === undefined ? [] : [airflowHome])]
-  const usual = defaultAirflowHome(options)
+  const roots = [...files.map(dirname), ...(airflowHome === undefined ? [] : [airflowHome])]
+  const defaultHome = defaultAirflowHome(options)
   const mounted = containersAround(files, options)()
     .flatMap(({ isAirflow, mounts }) => (isAirflow ? mounts : []))
     .flatMap(({ source, target }) => (CODE_FOLDERS.some((name) => `${target}/`.includes(`/${name}/`)) ? source : []))
-  const near = beside.flatMap((folder) => CODE_FOLDERS.map((name) => join(folder, name)))
+  const near = roots.flatMap((folder) => CODE_FOLDERS.map((name) => join(folder, name)))
   const folders = [...new Map([...mounted, ...near].map((path) => [resolve(path), path])).values()].filter(isFolder)
-  return (folders.length > 0 ? folders : [join(usual, 'dags')].filter(isFolder)).flatMap((folder) => {
+  return (folders.length > 0 ? folders : [join(defaultHome, 'dags')].filter(isFolder)).flatMap((folder) => {
     try {
       return dagFiles(folder, observer)
     } catch (error) {
       if (!(error instanceof ImportError)) throw error
       warn(
         observer,
-        `${error.message}; what its DAGs ask for is not known`,
-        'make them readable, or name a copy with --dags',
+        `${error.message}; cannot determine which ids its DAGs use`,
+        'make the DAG files readable, or pass a copy with --dags',
       )
       return []
     }

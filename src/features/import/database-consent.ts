@@ -1,4 +1,7 @@
-/** Requires the user's consent before Plenum uses a database server, or runs a `_cmd` setting, that a folder's files name. */
+/**
+ * Requires the user's consent before Plenum connects to a database server, or runs a `_cmd` setting, that is configured
+ * in a folder's files.
+ */
 import { readDsn } from '../../airflow/db/dsn.ts'
 import type { DatabaseTarget } from '../../airflow/db/index.ts'
 import { isSecretName } from '../../airflow/detect/index.ts'
@@ -8,7 +11,10 @@ import { realPath } from '../../core/runtime/consent-records.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 import { ImportError } from '../../sources/read/index.ts'
 
-/** A SQLite file needs none, because nothing is sent. @throws {ImportError} 'address-untrusted' */
+/**
+ * Requires consent to connect to the database. SQLite needs no consent, because nothing is sent over the network.
+ * @throws {ImportError} 'address-untrusted'
+ */
 export async function requireDatabaseConsent(
   folder: string,
   target: DatabaseTarget,
@@ -18,12 +24,12 @@ export async function requireDatabaseConsent(
   if (request === undefined || options.consent === undefined || (await options.consent.obtain(request))) return
   throw new ImportError(
     'address-untrusted',
-    `did not connect to ${visible(request.target)}: you have not accepted it for this folder`,
+    `did not connect to ${visible(request.target)}: you have not approved this server for this folder`,
     { hint: TRUST_HINT },
   )
 }
 
-/** The command itself is not shown, because it may contain a secret. */
+/** Builds the consent request for a `_cmd` setting. The command is not displayed, because it may contain a secret. */
 export function commandRequest(folder: string, setting: string, command: string): ConsentRequest {
   return { folder, kind: 'command', target: `the command of ${setting}`, sends: [], detail: command }
 }
@@ -33,19 +39,19 @@ function databaseRequest(folder: string, target: DatabaseTarget, env: NodeJS.Pro
   if (dsn.kind === 'sqlite') return undefined
   const variables = variablesWithin(target.dsn.reveal(), env)
   const sends = [
-    // The driver falls back on these by itself.
+    // If the URL has no password, the PostgreSQL driver uses these automatically.
     ...(dsn.kind === 'postgres' && !dsn.password ? ['your PGPASSWORD or ~/.pgpass'] : []),
     ...variables.map(([name]) => `the variable ${name}`),
     ...(dsn.tls.cert === undefined ? [] : [`the client certificate ${realPath(dsn.tls.cert)}`]),
   ]
-  // A file can also put a secret into the name of the host or the database.
+  // Mask variable values in the label, because a file can also put a secret into the host or database name.
   const label = variables.reduce((text, [name, value]) => text.replaceAll(value, () => `\${${name}}`), target.label)
   return { folder, kind: 'server', target: label, sends }
 }
 
 /**
- * The user's variables whose value is in the URL. Comparing values finds them however the files passed them on. Short
- * values would match by chance.
+ * Returns the user's environment variables whose value appears in the URL. Comparing values finds them no matter how
+ * the files passed them along. Short values are ignored, because they could match by chance.
  */
 function variablesWithin(url: string, env: NodeJS.ProcessEnv): [name: string, value: string][] {
   return Object.entries(env)

@@ -1,7 +1,4 @@
-/**
- * Finds a hub's declared entries by address, to look up where an imported object is in Vault and what plenum.yaml says
- * about it.
- */
+/** Indexes a hub's declared entries by address, to look up an imported entry's Vault path and declaration. */
 import type { DeclaredEntry, Hub } from '../../hub/index.ts'
 import { type Address, addressOf } from '../../core/plan/index.ts'
 

@@ -1,12 +1,12 @@
 /**
- * Finds files that belong to another environment: `.env.dev` and `.env.prod` have the same names with different values,
- * and `-e` chooses between them. Pure.
+ * Finds files that belong to another environment. For example, `.env.dev` and `.env.prod` set the same variables to
+ * different values, and `-e` selects one of them. Pure.
  *
- * Invariant: a file whose name has no environment, such as `.env.local`, belongs to every environment. So does a single
- * `.env.prod` if nobody has chosen an environment.
+ * Invariant: a file with no environment in its name, such as `.env.local`, belongs to every environment. A lone
+ * `.env.prod` also does, if the user has not selected an environment.
  */
 
-/** Maps each common name of an environment to one name that stands for all of them: `develop` to `dev`. */
+/** Maps common environment names to a canonical name, such as `develop` to `dev`. */
 const ENVIRONMENT_ALIASES: ReadonlyMap<string, string> = new Map(
   Object.entries({
     dev: ['dev', 'develop', 'development'],
@@ -20,13 +20,13 @@ const ENVIRONMENT_ALIASES: ReadonlyMap<string, string> = new Map(
 
 export interface OfOther {
   readonly name: string
-  /** As it is written in the file's name. */
+  /** The environment, as spelled in the file name. */
   readonly environment: string
 }
 
 /**
- * The file names that belong to another environment than the chosen one. `dev` is the default of `-e`, so it only
- * counts as chosen if there are files of several environments.
+ * Returns the files that belong to an environment other than `chosen`. Because `dev` is the default for `-e`, it counts
+ * as a choice only if there are files for several environments.
  */
 export function ofOtherEnvironments(names: readonly string[], chosen: string): readonly OfOther[] {
   const meant = (environment: string): string => ENVIRONMENT_ALIASES.get(environment) ?? environment

@@ -1,4 +1,4 @@
-/** Gives the importers access to files on the disk. */
+/** Gives the importers access to files on disk. */
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { ImportError, type TextFile, type TextFiles } from '../../sources/read/index.ts'
@@ -6,7 +6,7 @@ import { MAX_FILE_SIZE, readBytes } from '../../base/text/index.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { reading } from './reading.ts'
 
-/** Reads files from the disk, except those in `instead` (by absolute path), which replace what is there. */
+/** Returns a reader for files on disk. `instead` overrides the contents of individual files, by absolute path. */
 export function filesNamed(instead: ReadonlyMap<string, TextFile>): TextFiles {
   return {
     read(path, from) {

@@ -1,7 +1,7 @@
 /**
- * Finds the files in a folder that can be imported, by their names. Only the folder itself is searched, with `airflow/`
- * and `.devcontainer/` in it. Other files whose name or content looks like a source are listed and not read, because
- * nothing shows that they are in use.
+ * Finds the importable files in a folder by name. Searches only the folder itself and its `airflow/` and
+ * `.devcontainer/` subfolders. Other files that look like a source are reported but not read, because nothing indicates
+ * that they are in use.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
@@ -19,28 +19,28 @@ export type { TextSource }
 
 export interface FolderFiles {
   /**
-   * The folder's absolute path, because docker compose would be called there. Undefined if files were named instead of
-   * a folder.
+   * The folder's absolute path, which is the working directory for docker compose. Undefined if the user passed files
+   * instead of a folder.
    */
   readonly calledIn: string | undefined
-  /** The folder itself, or `airflow` in it, if it has an airflow.cfg or airflow.db. */
+  /** The folder itself or its `airflow` subfolder, whichever contains airflow.cfg or airflow.db. */
   readonly airflowHome: string | undefined
-  /** In the order in which they are read. Paths begin with the folder as it was given. */
+  /** The source files, in the order in which they are read. Paths start with the folder as the user passed it. */
   readonly texts: readonly {
     readonly source: TextSource
     readonly files: readonly string[]
   }[]
   readonly passedOver: readonly PassedOver[]
-  /** Lists of Python packages, which show the version of Airflow. */
+  /** Python requirements files, which are used to detect the Airflow version. */
   readonly requirements: readonly string[]
 }
 
-/** A file that looks like a source and is not read. */
+/** A file that looks like a source but is skipped. */
 export interface PassedOver {
   readonly source: TextSource
   readonly file: string
   readonly why: string
-  /** The command that reads it. */
+  /** The command that would import the file. */
   readonly call: string
 }
 
@@ -51,7 +51,7 @@ const SETTINGS = /^airflow_settings\.ya?ml$/
 const BASE_VALUES = /^values\.ya?ml$/
 const VALUES = /^values(?:[-_.][\w-]+)?\.ya?ml$/
 const REQUIREMENTS = /^(?:requirements|constraints)(?:[-_.][\w.-]*)?\.txt$/
-/** Less usual names of such files. The first pattern that matches decides on the source. */
+/** Less common names for source files. The first matching pattern determines the source type. */
 const ALIKE: readonly (readonly [TextSource, RegExp])[] = [
   ['compose', /compose.*\.ya?ml$|dockerfile|containerfile/i],
   ['helm', /values.*\.ya?ml$/i],
@@ -60,7 +60,7 @@ const ALIKE: readonly (readonly [TextSource, RegExp])[] = [
   ['env-file', /^\.?env(?:rc|[-_.].*)?$|\.env$/i],
 ]
 
-/** `composeFiles` replace those that docker compose would take. */
+/** Finds the sources in a folder. `composeFiles` overrides the files that docker compose would use by default. */
 export function filesOfFolder(
   folder: string,
   options: EnvironmentOptions,
@@ -79,7 +79,7 @@ export function filesOfFolder(
   const compose =
     composeFiles ?? chosenComposeFiles(calledIn, names, { env: envSourceOf(options), files: filesNamed(new Map()) })
   const env = pick(ENV, SAMPLE)
-  // Helm lets the later file win, so the file that the others add to comes first.
+  // Put the base values file first, because in Helm later files override earlier ones.
   const values = [...pick(BASE_VALUES), ...pick(VALUES, BASE_VALUES)]
   const ofOthers = new Map(
     ofOtherEnvironments([...env, ...values], environment).map((one) => [one.name, one.environment]),
@@ -108,7 +108,7 @@ export function filesOfFolder(
       if (source === undefined) return []
       if (other === undefined) return [passedOver(source, at(name), compose.map(at))]
       const call = `plenum import folder ${shellQuote(folder)} -e ${shellQuote(other)}`
-      const why = `it belongs to the environment ${other}, which must be among the environments of plenum.yaml`
+      const why = `it belongs to the ${other} environment (to import it, that environment must be declared in plenum.yaml)`
       return [{ source, file: at(name), why, call }]
     }),
   }
@@ -116,8 +116,8 @@ export function filesOfFolder(
 
 function passedOver(source: TextSource, file: string, compose: readonly string[]): PassedOver {
   const isOverlay = source === 'compose' && /\.ya?ml$/i.test(file)
-  const why = isOverlay ? 'docker compose takes it only with -f' : 'its name is none of the usual ones'
-  // A second base file is a project of its own, and is not combined with the others.
+  const why = isOverlay ? 'docker compose uses it only with -f' : 'it does not have a standard file name'
+  // A second base compose file is a separate project, so it is not combined with the other files.
   const files = isOverlay && !/compose\.ya?ml$/i.test(file) ? [...compose, file] : [file]
   return { source, file, why, call: `plenum import ${source} ${files.map(shellQuote).join(' ')}` }
 }

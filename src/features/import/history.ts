@@ -1,10 +1,10 @@
 /**
- * Imports the older versions and the settings of objects from another Vault. They are written before the newest version
- * is applied.
+ * Imports entries' older versions and settings from another Vault. They are written before the newest version is
+ * applied.
  *
- * Invariant: no version is written twice. The number of versions is saved in the object's metadata before the first one
- * is written, so that a run after an interruption continues after the last one. An object that Vault has from elsewhere
- * is not touched.
+ * Invariant: no version is written twice. The number of versions is saved in the entry's metadata before the first one
+ * is written, so an interrupted import resumes after the last written version. An existing entry that did not come from
+ * this import is not modified.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { type DeclaredEntry, type Hub, IMPORT_VERSIONS, mergeMarks, SOURCE, TIMER_DUE } from '../../hub/index.ts'
@@ -25,7 +25,7 @@ import { readMetadata, type VaultClient, VaultError } from '../../vault/index.ts
 import { kvMount } from '../../vault/kv2-mount.ts'
 import { declaredEntries } from './declared-entries.ts'
 
-/** The older versions and the settings of each object, by its path in the source. */
+/** The older versions and settings of each entry, keyed by its path in the source. */
 export type History = ReadonlyMap<string, EntryHistory>
 
 export function historyOf({ history, settings }: VaultReading): History {
@@ -51,8 +51,8 @@ export async function importHistory(
 }
 
 /**
- * Call it after the newest versions are applied. Gives the entries a timer that had to wait for that, and warns
- * of what any entry lacks of its history, such as one that an earlier import stored without it.
+ * Must be called after the newest versions are applied. Sets any `delete_version_after` timer that was deferred until
+ * then. Warns if an entry's history is incomplete, for example because an earlier import stored the entry without it.
  */
 export async function finishHistory(
   hub: Hub,
@@ -74,8 +74,8 @@ export async function finishHistory(
 }
 
 /**
- * The objects whose versions an earlier run has begun to write. They have no mark of Plenum yet, but belong to this
- * import all the same.
+ * Returns the entries whose versions an earlier run started to write. They belong to this import even though they are
+ * not yet marked as written by Plenum.
  */
 export async function begunHistory(
   hub: Hub,
@@ -99,13 +99,13 @@ async function plannedVersions(
   try {
     return (await readMetadata(client, hub.vault.mount, path, signal))?.customMetadata[IMPORT_VERSIONS]
   } catch (error) {
-    // There is no mount yet: carrying out the plan makes it.
+    // The mount does not exist yet. It is created when the plan is applied.
     if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
     throw error
   }
 }
 
-/** How many older versions each entry has in its source, by its path in the hub. */
+/** Returns the number of older versions that each entry has in its source, keyed by its path in the hub. */
 export function olderVersions(hub: Hub, entries: readonly ImportedEntry[], history: History): Map<string, number> {
   return new Map(withHistory(hub, entries, history).map(({ entry, versions }) => [entry.path, versions.length]))
 }
@@ -140,7 +140,7 @@ async function writeVersions(kv: KvMount, hub: Hub, history: WithHistory): Promi
   })
   if (versions.length === 0) return
   const marks = entryMarks(hub, { entry, metadata: { [SOURCE]: 'import' } })
-  // Marks all these versions as written by Plenum, so that the newest one follows as an ordinary update.
+  // Mark these versions as written by Plenum, so that the newest version is applied as an ordinary update.
   await writeMarks(kv, written, (present) => {
     const { [IMPORT_VERSIONS]: _, ...rest } = present
     return mergeMarks(rest, marks, written.version)

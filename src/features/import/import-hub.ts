@@ -1,6 +1,6 @@
 /**
- * Opens the hub that an import goes into: the nearest plenum.yaml, or a new one. Nothing is written here; the text with
- * the new declarations is only written after the values are in Vault.
+ * Opens the hub to import into: the nearest plenum.yaml, or a new one. This module writes nothing. The new declarations
+ * are written only after the values are in Vault.
  */
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
@@ -24,35 +24,45 @@ import { type Observer, silent } from '../../core/runtime/observer.ts'
 
 export interface ImportHub {
   readonly found: FoundHub
-  /** The text of plenum.yaml. Undefined if there is no such file yet. */
+  /** The contents of plenum.yaml, or undefined if it does not exist yet. */
   readonly text: string | undefined
-  /** The hub as it is without the import. Undefined if there is no plenum.yaml yet. */
+  /** The hub before the import, or undefined if plenum.yaml does not exist yet. */
   readonly current: OpenHub | undefined
-  /** What had to be guessed for a new plenum.yaml. */
+  /** Warnings about versions that had to be guessed for a new plenum.yaml. */
   readonly doubts: ChosenVersions['doubts']
-  /** Declares these entries: returns the files that change by it, and the hub that they describe then. A trial gives no warning. `projects` are declared even without an entry. */
+  /**
+   * Returns the changed files and the resulting hub after declaring `additions`. With `trial`, no warnings are
+   * reported. `projects` are declared even if they have no entries.
+   */
   declaring(additions: readonly DeclaredAddition[], how?: 'trial', projects?: readonly string[]): Declared
 }
 
 export interface Declared {
-  /** The text of plenum.yaml, also when nothing was added to it. */
+  /** The contents of plenum.yaml, even if it did not change. */
   readonly text: string
   readonly changed: readonly ChangedFile[]
   readonly hub: OpenHub
-  /** The hub with another text for plenum.yaml. @throws {ProblemsError} */
+  /** Opens the hub with different contents for plenum.yaml. @throws {ProblemsError} */
   reopen(text: string): OpenHub
 }
 
-/** plenum.yaml, or a project's own file. */
+/** A change to plenum.yaml or to a project's own file. */
 export interface ChangedFile {
   readonly file: string
-  /** The text that was read. Undefined if there is no such file yet. */
+  /** The original contents, or undefined if the file does not exist yet. */
   readonly before: string | undefined
   readonly text: string
 }
 
-/** `said` has the versions of Airflow that the sources show, for a new plenum.yaml. */
-export function openImportHub(options: ImportOptions, observer: Observer, said: readonly DetectedVersion[]): ImportHub {
+/**
+ * Opens the hub to import into. `detected` lists the versions detected in the sources, which are used for a new
+ * plenum.yaml.
+ */
+export function openImportHub(
+  options: ImportOptions,
+  observer: Observer,
+  detected: readonly DetectedVersion[],
+): ImportHub {
   const found = locate(options)
   const { amend = (same: string): string => same } = options
   const written = existsSync(found.file) ? readHubFile(found.file) : undefined
@@ -63,11 +73,11 @@ export function openImportHub(options: ImportOptions, observer: Observer, said: 
       file === undefined ? [] : [[name, { file, text: readHubFile(file) }] as const],
     ),
   )
-  // What only this environment declares must not be declared for all.
+  // Entries that this environment overrides are skipped, so that they do not get declared for all environments.
   const overridden = new Set(
     current?.hub.entries.flatMap(({ kind, id, override }) => (override === undefined ? [] : `${kind}:${id}`)),
   )
-  const { airflow, provider, doubts } = versionsOf(options, said)
+  const { airflow, provider, doubts } = versionsOf(options, detected)
   const name = options.name ?? hubNameOf(basename(found.folder))
   const settings = { file: found.file, hub: { name, airflow, provider, isGuess: doubts.length > 0 } }
   return {
@@ -77,9 +87,9 @@ export function openImportHub(options: ImportOptions, observer: Observer, said: 
     doubts: text === undefined ? doubts : [],
     declaring(additions, how, projects = []) {
       if (current !== undefined)
-        for (const one of additions) requireNotLeftOut(current, one, ', or add --except with its id')
+        for (const one of additions) requireNotLeftOut(current, one, ', or skip it with --except ID')
       const entries = additions.filter(({ kind, id }) => !overridden.has(`${kind}:${id}`))
-      // A new hub needs a project, even without an entry.
+      // A new hub needs at least one project, even if there are no entries.
       const wanted = text === undefined && entries.length + projects.length === 0 ? [options.holding] : projects
       const base = wanted
         .filter((project) => !entries.some((one) => one.project === project))
@@ -98,7 +108,7 @@ export function openImportHub(options: ImportOptions, observer: Observer, said: 
         const after = declared.projectTexts.get(file)
         if (after !== undefined) changed.push({ file, before, text: after.text })
       }
-      // Warnings about an existing text were already given when it was opened above.
+      // Warnings about an existing plenum.yaml were already reported when it was opened above.
       const quiet = text === undefined && how !== 'trial' ? observer : silent
       const reopen = (other: string): OpenHub =>
         openHubText(found, { ...declared, parsed: parseText(other) }, options, silent, 'unchecked')
@@ -113,7 +123,7 @@ function locate({ hub }: ImportOptions): FoundHub {
   } catch (error) {
     if (!(error instanceof CommandError) || error.code !== 'hub-not-found') throw error
     const folder = resolve(hub ?? '.')
-    // A folder that does not exist is probably a typing error, which creating it would hide.
+    // Do not create a missing folder, because the path is probably a typo.
     if (!existsSync(folder) || basename(folder) === HUB_FILE) throw error
     return { folder, file: join(folder, HUB_FILE) }
   }
@@ -121,21 +131,24 @@ function locate({ hub }: ImportOptions): FoundHub {
 
 function versionsOf(
   { airflowVersion, provider, seenVersion, installedVersions = [] }: ImportOptions,
-  said: readonly DetectedVersion[],
+  detected: readonly DetectedVersion[],
 ): ChosenVersions {
-  const isSaid = said.some(({ of, versions }) => of === 'airflow' && versions.length > 0)
+  const isDetected = detected.some(({ of, versions }) => of === 'airflow' && versions.length > 0)
   const seen: DetectedVersion[] =
-    isSaid || seenVersion === undefined ? [] : [{ of: 'airflow', versions: [seenVersion], where: 'the project' }]
+    isDetected || seenVersion === undefined ? [] : [{ of: 'airflow', versions: [seenVersion], where: 'the project' }]
   try {
     if (provider !== undefined) providerOf(provider)
-    return chooseVersions([...installedVersions, ...said, ...seen], { airflow: airflowVersion, provider })
+    return chooseVersions([...installedVersions, ...detected, ...seen], { airflow: airflowVersion, provider })
   } catch (cause) {
     if (!(cause instanceof AirflowVersionError)) throw cause
     throw new CommandError('call-wrong', cause.message, { status: 2, cause })
   }
 }
 
-/** A name for the hub that policies and roles can have in theirs: lower-case letters, digits, `-` and `_`. */
+/**
+ * Derives a hub name from a folder name. It is used in policy and role names, so it contains only lowercase letters,
+ * digits, `-` and `_`.
+ */
 export function hubNameOf(folder: string): string {
   const name = folder
     .toLowerCase()
@@ -143,15 +156,18 @@ export function hubNameOf(folder: string): string {
     .replaceAll(/^-+|-+$/g, '')
     .slice(0, 40)
     .replace(/-+$/, '')
-    // The names of its projects' policies have `-project-` in them.
+    // Avoid `-project-`, which is the separator in the names of project policies.
     .replaceAll(/-project(?=-|$)/g, '_project')
   return /^[a-z]/.test(name) ? name : 'my-hub'
 }
 
-/** The hub that an earlier import has filled. @throws {CommandError} if there is no plenum.yaml yet. */
+/**
+ * Returns the hub from an earlier import.
+ * @throws {CommandError} if plenum.yaml does not exist yet.
+ */
 export function requireImported({ current, found }: ImportHub, option: 'check' | 'finish' | 'undo'): OpenHub {
   if (current !== undefined) return current
-  throw new CommandError('hub-not-found', `there is no ${shown(found.file)}: nothing was imported yet`, {
-    hint: `run it without --${option} first`,
+  throw new CommandError('hub-not-found', `${shown(found.file)} not found: nothing has been imported yet`, {
+    hint: `run the import without --${option} first`,
   })
 }

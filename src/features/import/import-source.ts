@@ -1,6 +1,6 @@
 /**
- * A whole import in one call, and the clean-up after it, for programs that use Plenum as a library. Options that are
- * left out have the defaults of `plenum import`.
+ * Library functions that run a whole import, or the clean-up after it, in one call. Omitted options have the same
+ * defaults as in `plenum import`.
  */
 import type { Selection } from '../../sources/read/index.ts'
 import type { HubOptions } from '../../core/runtime/open-hub.ts'
@@ -13,20 +13,25 @@ import { openImport } from './selection.ts'
 
 export interface ImportCall extends Pick<ImportRunOptions, 'approve' | 'observer' | 'signal'> {
   readonly source: ImportSource
-  /** Files of the source, or the folder. */
+  /** The source files, or the folder. */
   readonly paths: readonly string[]
   /** The options of `plenum import`, with the same defaults. */
   readonly options: HubOptions & Partial<ImportOptions>
 }
 
 export interface Imported {
-  /** What was selected for the import, what was left out and why, and what could not be read. */
+  /** What was selected for import, what was skipped and why, and what could not be read. */
   readonly selection: Selection
-  /** Undefined when nothing was changed: a dry run, nothing to import, or a plan that was not approved. */
+  /**
+   * Undefined if nothing was changed: in a dry run, when there is nothing to import, or when the plan was not approved.
+   */
   readonly outcome: ImportOutcome | undefined
 }
 
-/** A hub without a plenum.yaml gets one. With `check`, only the proof is made. @throws {ImportError | CommandError | VaultError} */
+/**
+ * Imports a source, creating plenum.yaml if needed. With `check`, only verifies an earlier import.
+ * @throws {ImportError | CommandError | VaultError}
+ */
 export async function importSource({ source, paths, options, ...asked }: ImportCall): Promise<Imported> {
   const whole = withDefaults(options)
   const { overwrite, dryRun, port, out } = whole
@@ -42,7 +47,9 @@ export interface CleanUpCall extends Omit<CleanUpOptions, 'options'> {
 }
 
 /**
- * Removes from the sources what is proved to be in Vault. `finish` in the options says how. @throws as `importSource`
+ * Removes values from the sources once they are verified to be in Vault. The `finish` option selects how they are
+ * removed.
+ * @throws the same errors as `importSource`.
  */
 export async function cleanUpSource({ options, ...asked }: CleanUpCall): Promise<CleanedUp> {
   const whole = withDefaults(options)

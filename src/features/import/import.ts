@@ -1,6 +1,6 @@
 /**
- * An import, after its sources were read: makes the plan, asks, writes values to Vault and declarations to plenum.yaml,
- * and proves that everything arrives.
+ * Runs an import after its sources have been read: builds the plan, asks for confirmation, writes values to Vault and
+ * declarations to plenum.yaml, and verifies that every entry can be read back.
  */
 import { existsSync } from 'node:fs'
 import { encodeLike, readBytes } from '../../base/text/index.ts'
@@ -26,18 +26,21 @@ import type { OpenedImport } from './opened-import.ts'
 
 export interface ImportRunOptions extends OperationOptions {
   readonly overwrite?: boolean | undefined
-  /** Ends after the plan. */
+  /** Stop after showing the plan. */
   readonly dryRun?: boolean | undefined
-  /** The port of the embedded server, where it has to be started. */
+  /** The port for the embedded server, if it must be started. */
   readonly port?: number | undefined
-  /** The path of a file that gets the declarations instead of plenum.yaml. */
+  /** A file to write the declarations to instead of plenum.yaml. */
   readonly out?: string | undefined
-  /** Gets the tokens with which roles that log in with a service account read the entries back. */
+  /** Used to get service account tokens, so that entries can be read back with roles that log in through Kubernetes. */
   readonly kubectl?: Kubectl | undefined
   readonly approve: Approve
 }
 
-/** Undefined when nothing was changed: a dry run, or a plan that was not approved. @throws {CommandError} */
+/**
+ * Imports the selected entries. Returns undefined in a dry run, or if the plan was not approved.
+ * @throws {CommandError}
+ */
 export async function importEntries(
   opened: OpenedImport,
   options: ImportRunOptions,
@@ -60,7 +63,8 @@ export async function importEntries(
       const planned = await planImport(hub, entries, planning)
       const { plan } = planned
       const leftAlone = leftAloneOf(plan, {
-        driftHint: 'the plan above says what differs; the same call with --overwrite writes it again',
+        driftHint:
+          'see the plan above for the differences, and run the command again with --overwrite to replace the value in Vault',
       })
       observer.tell({ kind: 'planned', plan })
       if (dryRun || (plan.changes.length > 0 && !(await approve(plan, endpoint)))) return undefined
@@ -68,23 +72,23 @@ export async function importEntries(
       const applied = await apply(hub, last, planning)
       const changes = last.plan.changes.map(({ address }) => address)
       const arrived = arrivedEntries(entries, { applied, leftAlone, planned: changes })
-      // Reported before the next steps, because they may fail as a result of what was not applied.
+      // Report the result now, because changes that were not applied may make the next steps fail.
       observer.tell({ kind: 'applied', applied })
       const written = new Set(applied.done.map(({ address }) => address))
       await finishHistory(hub.hub, arrived, written, planning)
       if (arrived.length > 0) {
-        // Usually all entries have arrived, and the text that exists already is right. Making it again takes time for a
-        // large plenum.yaml.
+        // If all entries were written, reuse the declarations built earlier. Rebuilding them is slow for a large
+        // plenum.yaml.
         declare(arrived.length === entries.length ? whole : opened.hub.declaring(arrived), options)
       }
       if (signal.aborted) throw interrupted(applied)
       if (arrived.length === 0) return { applied, leftAlone, proof: [] }
-      // Otherwise `hub` has declarations that plenum.yaml has not got.
+      // Publish only if plenum.yaml now contains all the declarations in `hub`.
       if (arrived.length === entries.length && options.out === undefined)
         await publishAfter(hub.hub, plan, applied, { ...planning, target: hub.target })
       await warnOfNewExpiry(hub, applied, planning)
       requireRoles(hub, plan)
-      // The proof is made with the readers' own credentials; a hub that was just made has none yet.
+      // Verification uses the clients' own credentials, which a new hub does not have yet.
       await writeReaderCredentials(hub, planned.access, { endpoint, client, signal })
       const proof = await proveImport(hub, arrived, { endpoint, kubectl: options.kubectl, observer, signal })
       return { applied, leftAlone, proof }
@@ -92,13 +96,13 @@ export async function importEntries(
   })
 }
 
-/** Proves again that an earlier import arrives, and changes nothing. */
+/** Verifies an earlier import again, without changing anything. */
 export async function checkImport(
   { hub: into, selection: { entries } }: OpenedImport,
   { port, kubectl, observer, signal }: Pick<ImportRunOptions, 'port' | 'kubectl' | 'observer' | 'signal'>,
 ): Promise<ImportOutcome> {
   requireImported(into, 'check')
-  // All entries count as declared here: this is about values in Vault, whether plenum.yaml declares them or not.
+  // Treat all entries as declared, because the check compares values in Vault whether or not plenum.yaml declares them.
   const { hub } = into.declaring(entries)
   const proof = await withVault({
     hub,
@@ -112,8 +116,8 @@ export async function checkImport(
 }
 
 /**
- * Writes the older versions of objects, if there are any. That needs the mount, so it is made first. It also changes
- * what the plan is based on, so the plan is made again.
+ * Writes the entries' older versions, if any, after creating the mount that they need. Returns a new plan, because
+ * these writes make the original one outdated.
  */
 async function afterHistory(
   hub: OpenHub,
@@ -139,11 +143,12 @@ async function apply(
   return executePlan(hub, plan, { access, resolved, client, observer, signal })
 }
 
-/** How many bytes at the beginning of a file show its encoding: the longest byte order mark. */
+/** The number of bytes needed to detect a file's encoding, which is the length of the longest byte order mark. */
 const MARK = 3
 
 /**
- * Writes the declarations. They only name what is in Vault, so that plenum.yaml never declares what is missing there.
+ * Writes the declarations. They include only entries that were written to Vault, so that plenum.yaml never declares a
+ * missing entry.
  * @throws {CommandError} 'import-hub-changed'
  */
 function declare({ text, changed }: Declared, { out, observer }: ImportRunOptions): void {
@@ -160,26 +165,30 @@ function declare({ text, changed }: Declared, { out, observer }: ImportRunOption
   }
 }
 
-/** Somebody may have edited the file while the plan was read and approved, and would lose that. */
+/** Fails if the file was edited while the plan was being reviewed, so that those edits are not overwritten. */
 function requireSame({ file, before }: ChangedFile): void {
   if ((existsSync(file) ? readHubFile(file) : undefined) === before) return
-  throw new CommandError('import-hub-changed', `${shown(file)} was edited during the import, and is left as it is`, {
-    hint: 'the values are in Vault: run the import again, and it adds their declarations',
-  })
+  throw new CommandError(
+    'import-hub-changed',
+    `${shown(file)} was edited during the import, so Plenum did not update it`,
+    {
+      hint: 'the values are already in Vault; run the import again to add their declarations',
+    },
+  )
 }
 
-/** `--out` takes one text. */
+/** Fails if `--out` is used and the declarations span more than one file. */
 function requireOneFile({ changed }: Declared, { out }: ImportRunOptions): void {
   if (out === undefined || changed.length <= 1) return
   const files = changed.map(({ file }) => shown(file)).join(', ')
   throw wrongCall(
-    `--out takes one file, and these declarations belong into several: ${files}`,
-    'import one project after the other with --only, or leave --out away',
+    `--out writes a single file, but these declarations belong in several: ${files}`,
+    'import one project at a time with --only, or omit --out',
   )
 }
 
 function interrupted({ done, left, notDone }: ApplyResult): CommandError {
-  return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} left`, {
-    hint: 'run it again: it goes on where it stopped, and writes nothing twice',
+  return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} remaining`, {
+    hint: 'run the command again to resume; nothing will be written twice',
   })
 }

@@ -1,4 +1,4 @@
-/** What other features use of `import`. */
+/** The parts of `import` that other features use. */
 export { portsOf } from './clean-up-places.ts'
 export { requireDatabaseConsent } from './database-consent.ts'
 export { declaredEntries } from './declared-entries.ts'

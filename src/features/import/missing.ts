@@ -1,7 +1,7 @@
 /**
- * Collects the sources of a folder that cannot be read at the moment, such as a database that does not run or a file of
- * another user. The other sources are imported all the same. The report has an error for each missing one, so that the
- * command ends with status 1.
+ * Collects the sources in a folder that cannot be read right now, such as a stopped database or another user's file.
+ * The remaining sources are still imported. Each unreadable source is an error in the report, so the command exits with
+ * status 1.
  */
 import { AirflowDatabaseError } from '../../airflow/db/index.ts'
 import { ImportError, type Reading, type SourceKind } from '../../sources/read/index.ts'
@@ -27,7 +27,7 @@ export class Missing {
     }
   }
 
-  /** Returns what `read` returns, or undefined if that source cannot be read. */
+  /** Returns the result of `read`, or undefined if the source cannot be read. */
   async unless<T>(source: SourceKind, label: string, read: () => Promise<T>): Promise<T | undefined> {
     try {
       return await read()
@@ -37,7 +37,10 @@ export class Missing {
     }
   }
 
-  /** Adds the errors of the missing sources to `read`. @throws {ImportError} if nothing could be read at all. */
+  /**
+   * Returns `read` plus an error for each unreadable source.
+   * @throws {ImportError} if no source could be read.
+   */
   besides(read: readonly Reading[]): readonly Reading[] {
     const [error] = this.#errors
     if (read.length === 0 && error !== undefined) throw error
@@ -68,5 +71,5 @@ export class Missing {
   }
 }
 
-const LATER = 'then run this again: it imports what is missing, and writes nothing twice'
-const LATER_ROWS = `${LATER}; or name the database in PLENUM_IMPORT_DSN for \`plenum import airflow-db\``
+const LATER = 'once the source is readable, run the import again to add the missing entries (nothing is written twice)'
+const LATER_ROWS = `${LATER}, or set PLENUM_IMPORT_DSN and run \`plenum import airflow-db\``

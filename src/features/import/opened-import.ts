@@ -6,9 +6,9 @@ import type { ReadSources } from './sources.ts'
 
 export interface OpenedImport extends ReadSources {
   readonly hub: ImportHub
-  /** Older versions and settings of the objects, if they come from another Vault. */
+  /** The entries' older versions and settings, when importing from another Vault. */
   readonly history: History
   readonly selection: Selection
-  /** The DAGs that `--dags` names, or those beside the sources. */
+  /** Returns the DAG files from `--dags`, or else those next to the sources. */
   readonly dags: () => readonly DagFile[]
 }

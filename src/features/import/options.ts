@@ -3,7 +3,7 @@ import type { DetectedVersion, SourceKind, SpellingRules } from '../../sources/r
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import type { HubOptions } from '../../core/runtime/open-hub.ts'
 
-/** `folder` means every source that a folder has. */
+/** The kind of source to import from. `folder` means all the sources found in a folder. */
 export type ImportSource = 'folder' | SourceKind
 
 export interface ImportOptions extends HubOptions {
@@ -36,41 +36,41 @@ export interface ImportOptions extends HubOptions {
   readonly out?: string
   readonly name?: string
   readonly airflowVersion?: string
-  /** The version of Airflow that other files of the project show. It counts where no source shows one. */
+  /** The Airflow version detected in other project files. Used if no source specifies one. */
   readonly seenVersion?: string | undefined
-  /** The versions that are installed on this machine. They count before those of the sources. */
+  /** The versions installed on this machine. They take precedence over versions detected in the sources. */
   readonly installedVersions?: readonly DetectedVersion[]
-  /** Changes the text of plenum.yaml before it is read. The change is written with the declarations. */
+  /** Transforms the contents of plenum.yaml before it is parsed. The change is saved along with the declarations. */
   readonly amend?: (text: string, isNew: boolean) => string
   readonly provider?: string
   readonly port?: number
   readonly all?: boolean
 
-  /** The content of the file `-`. */
+  /** The contents of standard input, used for the path `-`. */
   readonly input?: Sensitive<Buffer>
-  /** Whether files that are named in the call are decrypted with `sops`. Those found in a folder never are. */
+  /** Whether to decrypt explicitly passed files with `sops`. Files found in a folder are never decrypted. */
   readonly decrypt?: boolean
 
-  // airflow-db
+  // Options for the `airflow-db` source.
   readonly airflowHome?: string
   readonly dsn?: string
   readonly fernetKeyFile?: string
   readonly schema?: string
   readonly writeDsn?: string
-  /** Is asked with the name of a `_cmd` setting before its command runs. Default: `consent` decides. */
+  /** Called with the name of a `_cmd` setting to approve running its command. If omitted, `consent` is used. */
   readonly mayRun?: (setting: string) => Promise<boolean>
-  // folder
-  /** A folder without any source gives no entries. Default: it is an error. */
+  // Options for the `folder` source.
+  /** If true, a folder without any sources yields no entries instead of an error. */
   readonly mayBeEmpty?: boolean
-  /** Relative to the folder. Default: those that docker compose takes in the folder. */
+  /** Compose files, relative to the folder. Defaults to the files that docker compose would use there. */
   readonly composeFiles?: readonly string[] | undefined
-  /** Exports to read besides those in the folder. */
+  /** Export files to read in addition to those in the folder. */
   readonly exports?: readonly string[]
-  /** The caller reads Airflow's database itself. */
+  /** Skip Airflow's database, because the caller reads it separately. */
   readonly withoutDatabase?: boolean
-  // airflow-export, folder
+  // Options for the `airflow-export` and `folder` sources.
   readonly what?: 'connections' | 'variables'
-  // vault
+  // Options for the `vault` source.
   readonly fromAddress?: string
   readonly fromTokenFile?: string
   readonly fromCaCert?: string

@@ -1,5 +1,6 @@
 /**
- * The result of an import as plain data: which objects are in Vault, and whether each one arrives at its reader. Pure.
+ * The result of an import as plain data: which entries are in Vault, and whether their clients can read them back.
+ * Pure.
  */
 import type { ImportedEntry } from '../../sources/read/index.ts'
 import type { ArrivalFinding } from '../../core/verify/index.ts'
@@ -8,15 +9,15 @@ import type { LeftAlone } from '../../core/reconcile/up-report.ts'
 
 export interface ImportOutcome {
   readonly applied: ApplyResult
-  /** What the plan did not touch, because it drifted or is blocked. */
+  /** The entries that the plan skipped because they have drifted or are blocked. */
   readonly leftAlone: readonly LeftAlone[]
-  /** For each object that is in Vault after the import, whether it arrives at its reader. */
+  /** The result of reading back each imported entry with its client's role. */
   readonly proof: readonly ArrivalFinding[]
 }
 
 /**
- * The entries that Vault has with the value of the source, after the plan was applied: all that were not refused, left
- * alone or interrupted.
+ * Returns the entries that have the source's value in Vault after the plan was applied. Excludes entries that were
+ * rejected, skipped, or not written because of an interruption.
  */
 export function arrivedEntries(
   entries: readonly ImportedEntry[],
@@ -28,12 +29,15 @@ export function arrivedEntries(
   return entries.filter(({ kind, id }) => !waiting.has(`${kind}:${id}`) && !alone.has(`${kind}:${id}`))
 }
 
-/** The readers that cannot log in from this machine. Their entries were read back with the user's own login. */
+/** Returns the roles that cannot log in from this machine. Their entries were read back with the user's own login. */
 export function untriedReaders(proof: readonly ArrivalFinding[]): string[] {
   return [...new Set(proof.flatMap(({ untriedRole }) => untriedRole ?? []))]
 }
 
-/** Whether every selected object is in Vault and arrives at its reader, unless that is one of `untriedReaders`. */
+/**
+ * Checks whether every selected entry is in Vault and was read back correctly. For `untriedReaders`, a read with the
+ * user's own login counts.
+ */
 export function isImported({ applied, leftAlone, proof }: ImportOutcome): boolean {
   return applied.notDone.length === 0 && leftAlone.length === 0 && isProved(proof)
 }

@@ -1,11 +1,11 @@
 /**
- * The main steps of an import, which `import.ts` calls: plan what to write to Vault, and afterwards prove that every
- * object arrives at its reader.
+ * The main steps of an import, called by `import.ts`: plan the writes to Vault, and afterwards verify that each entry's
+ * client can read it back.
  *
- * Values are written to Vault first, declarations to plenum.yaml second. A value without its declaration is listed by
- * the next plan and never deleted (`source: import` in its metadata); a declaration without its value would be reported
- * as missing. If an import is killed in between and run again, it recognises what is already in Vault by its value, and
- * writes no second version.
+ * Values are written to Vault before declarations are written to plenum.yaml. A value without a declaration is
+ * harmless: the next plan lists it and never deletes it, because its metadata has `source: import`. A declaration
+ * without a value would be reported as missing. If an import is killed between the two steps, the next run recognises
+ * the values that are already in Vault and does not write them again.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -43,7 +43,7 @@ export interface ImportPlan {
   readonly resolved: readonly ResolvedEntry[]
 }
 
-/** Plans the import. Other entries of the hub are not looked at. */
+/** Plans the import. The hub's other entries are not checked. */
 export async function planImport(
   hub: OpenHub,
   entries: readonly ImportedEntry[],
@@ -71,8 +71,8 @@ export async function planImport(
 }
 
 /**
- * An interrupted run may have written only some of an object's older versions. Such an object counts as one to update,
- * not as drifted, so that this run can finish it.
+ * Plans an update for entries whose older versions were partly written by an interrupted run. They would otherwise
+ * count as drifted, and this run could not complete them.
  */
 function goingOn(plan: Plan, begun: ReadonlySet<Address>): Plan {
   const ours = plan.drifted.filter(({ address, reason }) => reason === 'foreign' && begun.has(address))
@@ -91,8 +91,8 @@ export interface PlanImportOptions extends HistoryOptions {
 }
 
 /**
- * A project's secret may have fields from several sources. Fields from other imports are kept: otherwise importing a
- * second `.env` would remove the fields of the first.
+ * Merges in the fields that a service secret already has in Vault. Its fields may come from several sources, and
+ * importing a second `.env` must not remove the fields of the first.
  */
 async function withOtherFields(
   entry: ImportedEntry,
@@ -103,7 +103,7 @@ async function withOtherFields(
     if (read.kind !== 'found') return entry
     return { ...entry, data: entry.data.map((fields) => ({ ...read.data.reveal(), ...fields })) }
   } catch (error) {
-    // There is no mount yet: carrying out the plan makes it.
+    // The mount does not exist yet. It is created when the plan is applied.
     if (error instanceof VaultError && error.code === 'vault-not-found') return entry
     throw error
   }
@@ -116,7 +116,10 @@ interface SecretPlace {
   readonly signal: AbortSignal
 }
 
-/** Imported entries are declared as external, which Plenum never writes. Only for this import they count as its own. */
+/**
+ * Prepares the entries for planning. Imported entries are declared as external, which Plenum normally never writes, so
+ * they are treated as managed for this import only.
+ */
 function resolvedEntries(
   declared: DeclaredEntries,
   entries: readonly ImportedEntry[],
@@ -148,13 +151,16 @@ function sourceOf(origins: ImportedEntry['origins']): ValueSource {
 
 interface ProofOptions extends OperationOptions {
   readonly endpoint: Endpoint
-  /** Gets the tokens of roles that log in with a service account. */
+  /** Used to get tokens for roles that log in with a service account. */
   readonly kubectl?: Kubectl | undefined
-  /** A role without its platform's token is an error. Default: the user's own login reads instead of it. */
+  /**
+   * If true, it is an error when a role's platform token is unavailable. By default, the user's own login is used
+   * instead.
+   */
   readonly requiresReaders?: boolean
 }
 
-/** Reads every object back with the role that reads it in practice, and compares it with the source. */
+/** Reads each entry back with the role that normally reads it, and compares it with the source. */
 export async function proveImport(
   hub: OpenHub,
   entries: readonly ImportedEntry[],
@@ -174,7 +180,7 @@ export async function proveImport(
     throw new CommandError('platform-token-missing', `cannot log in as ${role.name}: ${missing.text}`, {
       hint:
         kubectl === undefined
-          ? 'add --kubectl to get a token from the cluster, or run this where Airflow runs'
+          ? 'pass --kubectl to get a token from the cluster, or run this command where Airflow runs'
           : missing.hint,
     })
   }

@@ -1,6 +1,6 @@
 /**
- * Finds out who still reads the files that a clean-up is about to edit, as far as that can be seen here: services in
- * compose files beside them or in a folder nearby, and DAGs that read environment variables.
+ * Finds what still depends on the files that a clean-up is about to edit, as far as can be detected locally: services
+ * in nearby compose files, and DAGs that read environment variables.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve, sep } from 'node:path'
@@ -26,15 +26,15 @@ import type { OpenedImport } from './opened-import.ts'
 import { envSourceOf, processEnvOf } from '../../core/runtime/process-env.ts'
 
 export interface FoundReaders extends Readers {
-  /** Files that may use a variable as `${NAME}`. */
+  /** Files that may refer to a variable as `${NAME}`. */
   readonly texts: readonly TextFile[]
 }
 
 interface ComposeProject {
   readonly files: readonly string[]
-  /** As in `FolderFiles`. */
+  /** The working directory for docker compose. See `FolderFiles`. */
   readonly calledIn: string | undefined
-  /** Docker compose takes it only with `-f`. */
+  /** Whether docker compose uses this file only when it is passed with `-f`. */
   readonly isAside?: boolean
 }
 
@@ -43,20 +43,20 @@ export function findReaders(
   options: Pick<ImportOptions, 'moved'> & EnvironmentOptions,
 ): FoundReaders {
   const { moved = [] } = options
-  const { projects, beside } = projectsAround(files, options)
-  // The values of another environment may refer to a Secret's key in these.
-  const otherValues = beside
+  const { projects, sameFolder } = projectsAround(files, options)
+  // Include other environments' Helm values, which may refer to a Secret key that is defined in the edited files.
+  const otherValues = sameFolder
     .flatMap((one) => one.passedOver)
     .flatMap(({ source, file }) => (source === 'helm' ? file : []))
   const texts = opened([
-    ...[...projects, ...beside.flatMap((one) => one.texts)].flatMap((one) => one.files),
+    ...[...projects, ...sameFolder.flatMap((one) => one.texts)].flatMap((one) => one.files),
     ...otherValues,
   ])
   const code = readingCode(dags().map(({ path, text }) => ({ path: shown(path), text })))
   return { services: projects.flatMap((one) => servicesOf(one, options)), code: variablesIn(code), moved, texts }
 }
 
-/** The DAGs, and the manifests below `folder` other than the sources. */
+/** Returns the files that may define pods: the DAGs, and the manifests under `folder` that are not import sources. */
 export function findPodFiles(
   { files, dags, readings }: Pick<OpenedImport, 'files' | 'dags' | 'readings'>,
   folder: string,
@@ -73,7 +73,8 @@ export function findPodFiles(
 }
 
 /**
- * The services of the compose projects that use these files. `instead` replaces files on the disk, by absolute path.
+ * Returns a function that lists the services of the compose projects that use these files. Its `instead` argument
+ * overrides files on disk, by absolute path.
  */
 export function containersAround(
   files: readonly string[],
@@ -84,7 +85,7 @@ export function containersAround(
     projects.flatMap(({ files: paths, calledIn, isAside }) => {
       const all = filesNamed(instead)
       const own = isAside === true ? [] : paths.flatMap((path) => (isTree(path) ? (all.read(path) ?? []) : []))
-      // A file that only adds to another one names no image.
+      // Skip services without an image or build, which only extend a service in another file.
       return readContainers(
         own.filter(({ path }) => kindOf(path) === 'compose'),
         { env: envSourceOf(options), files: all, calledIn },
@@ -95,18 +96,18 @@ export function containersAround(
 function projectsAround(
   files: readonly string[],
   options: EnvironmentOptions,
-): { projects: ComposeProject[]; beside: FolderFiles[] } {
+): { projects: ComposeProject[]; sameFolder: FolderFiles[] } {
   const folders = [...new Set(files.map((file) => dirname(resolve(file))))]
-  const beside = folders.map((folder) => filesOfFolder(folder, options))
+  const sameFolder = folders.map((folder) => filesOfFolder(folder, options))
   const edited = new Set(files.map((file) => resolve(file)))
-  // A project in another folder counts only if a service gets one of the files: else it has nothing to do with them.
+  // A compose project in another folder is relevant only if one of its services uses one of the edited files.
   const getsFile = (project: ComposeProject): boolean =>
     orNone(() => servicesOf(project, options)).some(({ variables }) =>
       variables.some(({ places }) => places.some(({ file }) => edited.has(file))),
     )
   const nearby = foldersNear(folders).flatMap((folder) => orNone(() => projectsOf(filesOfFolder(folder, options))))
-  const projects = [{ files, calledIn: undefined }, ...beside.flatMap(projectsOf), ...nearby.filter(getsFile)]
-  return { projects, beside }
+  const projects = [{ files, calledIn: undefined }, ...sameFolder.flatMap(projectsOf), ...nearby.filter(getsFile)]
+  return { projects, sameFolder }
 }
 
 const isTree = (path: string): boolean => /\.(?:ya?ml|json)$/i.test(path)
@@ -114,8 +115,8 @@ const isTree = (path: string): boolean => /\.(?:ya?ml|json)$/i.test(path)
 function projectsOf({ texts, calledIn, passedOver }: FolderFiles): ComposeProject[] {
   return [
     ...texts.flatMap(({ source, files }) => (source === 'compose' ? [{ files, calledIn }] : [])),
-    // Compose files that are not read by default are checked one by one: each of them adds to the project's main file,
-    // or is a project itself.
+    // Check each non-default compose file separately, because it may be either an overlay for the main file or a
+    // separate project.
     ...passedOver.flatMap(({ source, file }) =>
       source === 'compose' ? [{ files: [file], calledIn: undefined, isAside: true }] : [],
     ),
@@ -127,7 +128,7 @@ function servicesOf({ files, calledIn }: ComposeProject, options: EnvironmentOpt
   return readServices(texts, { env: envSourceOf(options), files: filesNamed(new Map()), calledIn })
 }
 
-/** Leaves out files that do not exist, which COMPOSE_FILE may name. */
+/** Opens the files, skipping any that do not exist, since COMPOSE_FILE may list missing files. */
 function opened(paths: readonly string[]): TextFile[] {
   return [...new Set(paths.map((path) => resolve(path)))]
     .filter((path) => existsSync(path))
@@ -135,8 +136,8 @@ function opened(paths: readonly string[]): TextFile[] {
 }
 
 /**
- * The folders from which a compose file may name a file, as `env/db.env` or `../.env`: those above the given ones up to
- * the working folder, and the folders directly in any of them.
+ * Returns the folders whose compose files might refer to a file in `folders`, as in `env/db.env` or `../.env`. These
+ * are the parent folders up to the working directory, and the direct subfolders of all of them.
  */
 function foldersNear(folders: readonly string[]): string[] {
   const upwards = (folder: string): string[] =>
@@ -150,7 +151,10 @@ function foldersNear(folders: readonly string[]): string[] {
   return [...new Set([...above, ...below])].filter((folder) => !folders.includes(folder))
 }
 
-/** A folder nearby may be closed to this user, as the data of a database are. That does not stop a clean-up. */
+/**
+ * Returns an empty list if `read` fails. A nearby folder, such as a database's data folder, may be unreadable for this
+ * user, and that must not stop a clean-up.
+ */
 function orNone<T>(read: () => readonly T[]): readonly T[] {
   try {
     return read()
@@ -161,8 +165,8 @@ function orNone<T>(read: () => readonly T[]): readonly T[] {
 }
 
 /**
- * Names of Airflow's environment variables in DAGs, such as `os.environ["AIRFLOW_CONN_X"]` or `$AIRFLOW_VAR_X` in a
- * Bash command. Such code never asks a secrets backend, so it fails without the variable.
+ * Finds Airflow environment variables that DAGs use directly, such as `os.environ["AIRFLOW_CONN_X"]` or
+ * `$AIRFLOW_VAR_X` in a Bash command. Such code bypasses the secrets backend, so it fails if the variable is removed.
  */
 export function variablesIn(files: readonly DagFile[]): Map<string, string> {
   const names = new Map<string, string>()
@@ -175,7 +179,7 @@ export function variablesIn(files: readonly DagFile[]): Map<string, string> {
   return names
 }
 
-/** An ENV or ARG instruction sets its names, and reads only those after a `$`. */
+/** Reduces each ENV and ARG instruction to its `$NAME` references, because the names that it sets are not reads. */
 function withoutSetNames(dockerfile: string): string {
   return dockerfile.replaceAll(/^[ \t]*(?:ENV|ARG)\s(?:.*\\[ \t]*\r?\n)*.*/gim, (instruction) =>
     (instruction.match(/\$\{?\w+/g) ?? []).join(' '),

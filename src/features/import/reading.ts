@@ -1,10 +1,11 @@
-/** Turns errors of the operating system about a file or folder that an import reads into one clear message. */
+/** Converts operating system errors from reading an import's files or folders into a clear message. */
 import { ImportError } from '../../sources/read/index.ts'
 import { systemHint } from '../../base/findings/failure.ts'
 
 /**
- * `path` is shown as it was given. Any other error that `read` throws is passed on. @throws {ImportError}
- * 'import-unreadable'
+ * Calls `read` and converts a system error into an `ImportError` that shows `path` as the user passed it. Other errors
+ * are rethrown.
+ * @throws {ImportError} 'import-unreadable'
  */
 export function reading<T>(path: string, read: () => T): T {
   try {
@@ -12,7 +13,7 @@ export function reading<T>(path: string, read: () => T): T {
   } catch (cause) {
     if (!(cause instanceof Error && 'syscall' in cause)) throw cause
     throw new ImportError('import-unreadable', `${path} cannot be read: ${cause.message}`, {
-      hint: systemHint(cause) ?? 'is the path right?',
+      hint: systemHint(cause) ?? 'check that the path is correct',
       cause,
     })
   }

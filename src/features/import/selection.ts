@@ -1,6 +1,5 @@
 /**
- * Reads the sources of an import and selects the objects that it is about. These are all steps before the hub's Vault
- * is changed.
+ * Reads an import's sources and selects the entries to import. All of this happens before the hub's Vault is changed.
  */
 import { resolve } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -63,17 +62,17 @@ export async function openImport(
   const local = await readLocalSources(source, paths, options, signal)
   const { readings } = local
   for (const { file, why, call } of local.passedOver)
-    warn(observer, `${file} is not read: ${why}`, `\`${call}\` reads it`)
+    warn(observer, `skipped ${file}: ${why}`, `run \`${call}\` to import it`)
   const hub = openImportHub(options, observer, local.versions)
   const dags = dagsAtHand(options, local, observer)
   const selection = selectFrom(readings, hub, options, dags)
   return { ...local, hub, history: new Map(), selection, dags }
 }
 
-/** An empty map is probably the result of a script or a spreadsheet that failed. */
+/** Warns about an empty project map, which probably comes from a failed script or spreadsheet export. */
 function warnOfEmptyMap(path: string, observer: Observer): void {
   if (parseProjectMap(openText(path)).length === 0)
-    warn(observer, `${path} has no rules: it assigns nothing to a project`)
+    warn(observer, `${path} contains no rules, so it does not assign any entries to projects`)
 }
 
 function selectFrom(
@@ -103,20 +102,28 @@ function selectFrom(
 
 const isAfterImport = ({ check, finish }: ImportOptions): boolean => check === true || finish !== undefined
 
-/** A service secret is read with its project's role, so one of an undeclared project cannot have been imported. */
+/**
+ * Fails if a service secret belongs to an undeclared project. Service secrets are read with their project's role, so
+ * such a secret cannot have been imported.
+ */
 function requireKnownProjects({ current }: ImportHub, { entries }: Selection): void {
   const names = current?.hub.projects.map(({ name }) => name)
   const stray = entries.find(({ kind, project }) => kind === 'secret' && names?.includes(project) === false)
   if (stray === undefined) return
-  throw new CommandError('project-unknown', 'cannot tell which project has the service secrets of this source', {
-    hint: `pass the same --project as for the import (plenum.yaml has: ${names?.join(', ')}), or import the source first`,
-    status: 2,
-  })
+  throw new CommandError(
+    'project-unknown',
+    "cannot determine which project this source's service secrets were imported into",
+    {
+      hint: `pass the same --project as for the import (projects in plenum.yaml: ${names?.join(', ')}), or import the source first`,
+      status: 2,
+    },
+  )
 }
 
 /**
- * `plenum adopt` keeps what belongs to no team in the project `shared`, or in one with the hub's name. After an import,
- * the only project with such a secret is meant: the values are compared before anything is removed.
+ * Returns the project for entries that belong to no team. `plenum adopt` stores them in the project `shared` or in a
+ * project named after the hub. For `--check` and `--finish`, falls back to the only project that has an `ENV_SECRET`
+ * secret. That guess is safe, because values are compared before anything is removed.
  */
 function holdingOf({ current }: ImportHub, options: ImportOptions): string {
   const given = options.holding
@@ -128,7 +135,7 @@ function holdingOf({ current }: ImportHub, options: ImportOptions): string {
   return ['shared', name].find((project) => holders.includes(project)) ?? only ?? given
 }
 
-/** For a caller that knows the code and the projects itself. */
+/** Selects entries using id spellings and project rules that the caller has already determined. */
 export function selectWith(
   readings: readonly Reading[],
   hub: ImportHub,
@@ -158,12 +165,12 @@ export function selectWith(
   })
 }
 
-/** The options that decide which project an object goes to. */
+/** The options that determine which project an entry is assigned to. */
 export type ProjectOptions = Pick<ImportOptions, 'project' | 'projectMap' | 'dags' | 'holding'>
 
 /**
- * `projects` are the declared ones, `ids` the objects to look for in the DAGs, and `files` the DAGs in the folder
- * `dags`.
+ * Builds the rules that assign entries to projects. `projects` lists the declared projects, `ids` the ids to search for
+ * in DAGs, and `files` the DAG files in the `dags` folder.
  */
 export function projectRules(
   { project = [], projectMap, dags, holding }: ProjectOptions,
@@ -176,8 +183,8 @@ export function projectRules(
   const rest = given.flatMap((one) => (one.pattern === undefined ? [{ ...one, pattern: '*' }] : []))
   const map = projectMap === undefined ? [] : parseProjectMap(openText(projectMap))
   return {
-    // A rule without a pattern matches everything. It was given explicitly, so it counts before names and DAGs, but
-    // after the map.
+    // A rule without a pattern matches everything. Because it is explicit, it takes precedence over assignment by name
+    // or by DAG, but not over the map.
     rules: rest.length === 0 ? rules : [...rules, ...map, ...rest],
     map: rest.length === 0 ? map : [],
     projects,
@@ -186,13 +193,16 @@ export function projectRules(
   }
 }
 
-/** `PATTERN=PROJECT`, or only a project, which then gets everything. */
+/** Parses `PATTERN=PROJECT`, or a bare project name, which matches all entries. */
 function parseRule(text: string): { readonly pattern: string | undefined; readonly project: string } {
   const at = text.lastIndexOf('=')
   const pattern = at === -1 ? undefined : text.slice(0, at)
   const project = text.slice(at + 1)
   if (pattern !== '' && project !== '') return { pattern, project }
-  throw wrongCall(`--project ${text} is not a rule`, "write --project 'trading_*=trading', or --project trading")
+  throw wrongCall(
+    `invalid --project ${text}: expected PROJECT or PATTERN=PROJECT`,
+    "use a format such as --project 'trading_*=trading' or --project trading",
+  )
 }
 
 function classesOf({ class: given }: ImportOptions): readonly NameClass[] {
@@ -200,7 +210,7 @@ function classesOf({ class: given }: ImportOptions): readonly NameClass[] {
   return classes.map((one) => {
     const known = CLASSES.find((name) => name === one)
     if (known !== undefined) return known
-    throw wrongCall(`--class ${one} does not exist`, `it is one of ${CLASSES.join(', ')}`)
+    throw wrongCall(`unknown class in --class ${one}`, `use one of: ${CLASSES.join(', ')}`)
   })
 }
 
@@ -208,7 +218,7 @@ function preferred({ prefer }: ImportOptions): SourceKind | undefined {
   if (prefer === undefined) return undefined
   const known = SOURCE_KINDS.find((kind) => kind === prefer)
   if (known !== undefined) return known
-  throw wrongCall(`--prefer ${prefer} is not a source`, `it is one of ${SOURCE_KINDS.join(', ')}`)
+  throw wrongCall(`unknown source in --prefer ${prefer}`, `use one of: ${SOURCE_KINDS.join(', ')}`)
 }
 
 async function readOtherVault(
@@ -235,8 +245,8 @@ async function readOtherVault(
     }
   }
   if (current === undefined)
-    throw new ImportError('import-no-vault', 'there is no plenum.yaml here that says which Vault to read', {
-      hint: 'name the Vault with --from-address and --from-token-file',
+    throw new ImportError('import-no-vault', 'cannot determine which Vault to read: no plenum.yaml found', {
+      hint: 'specify the Vault with --from-address and --from-token-file',
     })
   const { port } = options
   return withVault({

@@ -1,14 +1,19 @@
-/** Tells from the beginning of a file which source it is, for files whose names do not say it. */
+/** Detects a file's source type from the start of its contents, when its name does not indicate the type. */
 import { statSync } from 'node:fs'
 import { readBytes, textWithGaps } from '../../base/text/index.ts'
 
-/** Sources that are files. */
+/** The source types that are read from files. */
 export type TextSource = 'env-file' | 'compose' | 'airflow-export' | 'airflow-settings' | 'helm'
 
-/** In bytes. A folder may hold large data files, which are not read to their end for a guess. */
+/**
+ * The number of bytes to read for detection. A folder may contain large data files, which should not be read in full.
+ */
 const BEGINNING = 64 * 1024
 
-/** A source, the names that its files may have, and what their text has to show. The first row that fits decides. */
+/**
+ * Each row has a source type, a file name pattern, and patterns that the contents must all match. The first matching
+ * row wins.
+ */
 const SIGNS: readonly (readonly [TextSource, RegExp, readonly RegExp[]])[] = [
   ['compose', /\.ya?ml$/i, [/^services:/m, /^ +(?:environment|env_file|secrets):/m]],
   ['airflow-settings', /\.ya?ml$/i, [/^airflow:/m, /^[ -]+(?:conn_id|variable_name):/m]],
@@ -27,7 +32,10 @@ export function sourceByContent(path: string): TextSource | undefined {
   return possible.find(([, , signs]) => signs.every((sign) => sign.test(text)))?.[0]
 }
 
-/** Empty for a file that cannot be read, and for a pipe, on which the command would wait. */
+/**
+ * Returns the start of a file. Returns an empty string for an unreadable file, and for a pipe, because reading it would
+ * block.
+ */
 function beginningOf(path: string): string {
   try {
     return statSync(path).isFile() ? textWithGaps({ bytes: readBytes(path, BEGINNING) }) : ''

@@ -1,6 +1,6 @@
 /**
- * Opens the files and databases that an import is about, and reads them. Only another Vault is read elsewhere, in
- * `selection.ts`, because that needs a client.
+ * Opens and reads the files and databases that an import uses. A Vault source needs a client, so it is read in
+ * `selection.ts` instead.
  */
 import { join, resolve } from 'node:path'
 import { shellWords } from '../../airflow/index.ts'
@@ -46,26 +46,26 @@ export interface DatabaseSource {
   readonly target: DatabaseTarget
   readonly fernetKeys: Sensitive<string> | undefined
   readonly facts: readonly string[]
-  /** The folder whose files name it. Undefined if the user did. */
+  /** The folder whose files configure this database. Undefined if the user specified the database. */
   readonly namedIn?: string | undefined
 }
 
 export interface ReadSources {
   readonly readings: readonly Reading[]
-  /** The versions of Airflow that the sources, and requirements files beside them, show. */
+  /** The Airflow versions detected in the sources and in requirements files next to them. */
   readonly versions: readonly DetectedVersion[]
   /** The database that rows were read from. */
   readonly database: DatabaseSource | undefined
   readonly passedOver: FolderFiles['passedOver']
-  /** The paths of the files that were read, as they were given or found. */
+  /** The paths of the files that were read, as they were passed or found. */
   readonly files: readonly string[]
-  /** The Airflow home of a folder that was read as a whole. */
+  /** The Airflow home that was found, when importing a whole folder. */
   readonly airflowHome: string | undefined
-  /** Reads the sources that are files again, with these files instead of those on the disk (by absolute path). */
+  /** Reads the file sources again, with `files` overriding the files on disk, by absolute path. */
   readonly reread: (files: ReadonlyMap<string, TextFile>) => readonly Reading[]
 }
 
-/** Another Vault is read elsewhere, because that needs a client. */
+/** Every source type except `vault`, which needs a client and is read in `selection.ts`. */
 export type LocalSource = Exclude<ImportSource, 'vault'>
 
 export async function readLocalSources(
@@ -77,7 +77,8 @@ export async function readLocalSources(
   const found =
     source === 'folder' ? filesOfFolder(paths[0] ?? '.', options, options.composeFiles) : filesGiven(source, paths)
   const { airflowHome } = found
-  // Before a clean-up every source has to be readable: it might remove what an unread one still needs.
+  // A clean-up requires every source to be readable, because it might otherwise remove something that an unread source
+  // still needs.
   const missing = new Missing(source === 'folder' && options.finish === undefined)
   const unedited = source === 'folder' ? new Map<string, UneditedFile>() : await openUnedited(paths, options, signal)
   const more = { source: 'airflow-export', files: options.exports ?? [] } as const
@@ -101,7 +102,8 @@ export async function readLocalSources(
     const all = texts.flatMap(({ files }) =>
       files.map((path): [string, TextFile] => [resolve(path), unedited.get(resolve(path)) ?? openText(path)]),
     )
-    // A compose file may name files that were also given. Both readers must get the same file, under one name.
+    // A compose file may refer to a file that was also passed directly. Both readers must see the same file under the
+    // same name.
     const given = new Map([...all, ...instead, ...unedited])
     const named = remembering(filesNamed(given), opened)
     return texts.map(({ source: kind, files }) => {
@@ -113,7 +115,7 @@ export async function readLocalSources(
   const readings = missing.besides(read)
   if (readings.length > 0 || options.mayBeEmpty === true) {
     const files = texts.flatMap((text) => text.files)
-    // Files that a compose file names, such as an env file, have been read already.
+    // Do not report a file as skipped if it was read through a compose file, for example as an env file.
     const passedOver = found.passedOver.filter(({ file }) => !opened.has(resolve(file)))
     const versions = [
       ...readings.flatMap((one) => one.versions ?? []),
@@ -122,18 +124,18 @@ export async function readLocalSources(
     return { readings, versions, database: rows?.source, reread, passedOver, files, airflowHome }
   }
   const calls = found.passedOver.map(({ call }) => `\`${call}\``)
-  throw new ImportError('import-nothing-found', `${paths[0] ?? '.'} has nothing that Plenum can read`, {
+  throw new ImportError('import-nothing-found', `no importable sources found in ${paths[0] ?? '.'}`, {
     hint:
       calls.length === 0
         ? DEFAULT_NAMES
-        : `files of other names and environments are read by calls of their own:\n${calls.join('\n')}`,
+        : `files with other names, or for other environments, must be imported separately:\n${calls.join('\n')}`,
   })
 }
 
 const DEFAULT_NAMES =
-  'it looks for airflow.cfg, airflow.db, .env, compose files, Dockerfile, devcontainer.json, exports (connections.json, variables.json …), airflow_settings.yaml and values.yaml'
+  'Plenum looks for airflow.cfg, airflow.db, .env, compose files, Dockerfile, devcontainer.json, exports (connections.json, variables.json …), airflow_settings.yaml and values.yaml'
 
-/** Like `files`, but adds the absolute path of each file that is read to `paths`. */
+/** Wraps `files` so that the absolute path of each file that is read is added to `paths`. */
 function remembering(files: TextFiles, paths: Set<string>): TextFiles {
   return {
     read(path, from) {
@@ -154,7 +156,7 @@ function filesGiven(source: Exclude<LocalSource, 'folder'>, files: readonly stri
 }
 
 interface Surroundings {
-  /** Files that the sources name: env files, secrets. */
+  /** Reads the files that the sources refer to, such as env files and compose secrets. */
   readonly named: TextFiles
   readonly calledIn: FolderFiles['calledIn']
   readonly options: ImportOptions
@@ -170,13 +172,16 @@ const READERS: Readonly<Record<TextSource, (files: readonly TextFile[], around: 
   helm: (files) => readHelm(files),
 }
 
-/** The options that say where the database is. */
+/** The options that locate Airflow's database. */
 export type DatabaseOptions = Pick<
   ImportOptions,
   'airflowHome' | 'dsn' | 'fernetKeyFile' | 'schema' | 'writeDsn' | 'mayRun' | 'processEnv' | 'consent'
 >
 
-/** Finds the database, and requires consent if a folder's files name it. @throws {ImportError | CommandError} */
+/**
+ * Finds the database, and requires the user's consent if it is configured in a folder's files.
+ * @throws {ImportError | CommandError}
+ */
 export async function databaseOf(options: DatabaseOptions, env?: EnvSource): Promise<DatabaseSource> {
   const source = await findDatabase(options, env)
   if (source.namedIn !== undefined) await requireDatabaseConsent(source.namedIn, source.target, options)
@@ -184,7 +189,8 @@ export async function databaseOf(options: DatabaseOptions, env?: EnvSource): Pro
 }
 
 /**
- * Finds the database and the keys that decrypt its rows. The caller needs `requireDatabaseConsent` before it connects.
+ * Finds the database and the keys that decrypt its rows. The caller must call `requireDatabaseConsent` before
+ * connecting.
  * @throws {ImportError | CommandError}
  */
 export async function findDatabase(
@@ -198,7 +204,7 @@ export async function findDatabase(
   }
   const home = resolve(airflowHome ?? defaultAirflowHome(options))
   const own = processEnvOf(options)
-  // The user's own variables, and the Airflow home that they select, need no consent.
+  // Settings from the user's own environment variables, or from the Airflow home that they point to, need no consent.
   const isUsers = (where: string): boolean => airflowHome === undefined || own[where] !== undefined
   const run = async (command: string, where: string): Promise<Sensitive<string>> => {
     const isAllowed =
@@ -206,9 +212,13 @@ export async function findDatabase(
         ? isUsers(where) || ((await consent?.obtain(commandRequest(home, where, command))) ?? true)
         : await mayRun(where)
     if (isAllowed) return runCommand(command, own)
-    throw new ImportError('import-command', `the command of ${where} was not run, so the rows were not read`, {
-      hint: `look at that command; ${mayRun === undefined ? TRUST_HINT : 'without --dry-run, answer yes or add --yes'}`,
-    })
+    throw new ImportError(
+      'import-command',
+      `the database was not read, because the command in ${where} was not approved`,
+      {
+        hint: `review the command first; ${mayRun === undefined ? TRUST_HINT : 'then run again without --dry-run, and answer yes or pass --yes'}`,
+      },
+    )
   }
   const settings = await airflowHomeSettings({ home, env, runCommand: run, readFile: readConfig })
   const fernetKeys = fernetKeyFile === undefined ? settings.fernetKeys : keysIn(fernetKeyFile)
@@ -221,7 +231,10 @@ export function defaultAirflowHome(options: ProcessEnvOptions): string {
   return env['AIRFLOW_HOME'] ?? join(homeOf(env), 'airflow')
 }
 
-/** A hub that runs in containers has Airflow's settings in its `.env`. The operation's own variables count before those. */
+/**
+ * Adds the variables from `.env` files, where a containerized Airflow usually has its settings. The process environment
+ * takes precedence.
+ */
 function withDotenv(files: readonly TextFile[], options: ProcessEnvOptions): EnvSource {
   const env = envSourceOf(options)
   const layers = files.map((file) => parseDotenv(decodeText(file).text, env).values)
@@ -235,7 +248,10 @@ function keysIn(path: string): Sensitive<string> {
   return reading(path, () => sensitive(textWithGaps({ bytes: bytesOf(resolve(path), path) }).trim()))
 }
 
-/** Text in an unknown encoding does not fail here, because it is probably in comments. */
+/**
+ * Reads a config file, or returns undefined if it cannot be read. Undecodable bytes are tolerated, because they are
+ * probably in comments.
+ */
 function readConfig(path: string): string | undefined {
   try {
     return textWithGaps({ bytes: bytesOf(path) })
@@ -261,7 +277,7 @@ export async function readDatabase(source: DatabaseSource, signal: AbortSignal):
   }
 }
 
-/** The database of the folder, if the source is one; else the one that the options name. */
+/** Returns the folder's database when importing a folder, and otherwise the database specified in the options. */
 export async function databaseOfSource(
   source: ImportSource,
   paths: readonly string[],
@@ -275,7 +291,10 @@ export async function databaseOfSource(
   )
 }
 
-/** Opens the database with the right to change rows: with `--write-dsn`, else in the same way as for reading. */
+/**
+ * Opens the database for writing, using `--write-dsn` if it is set and otherwise the same connection settings as for
+ * reading.
+ */
 export async function openForWriting(options: DatabaseOptions, source: DatabaseSource): Promise<AirflowDatabase> {
   const { writeDsn } = options
   const { schema } = source.target
@@ -284,10 +303,10 @@ export async function openForWriting(options: DatabaseOptions, source: DatabaseS
   return openAirflowDatabase({ target, access: 'write', env: options.processEnv })
 }
 
-/** How long a command of a `_CMD` setting may run, in ms. */
+/** The timeout for a `_CMD` setting's command, in milliseconds. */
 const COMMAND_TIMEOUT = 30_000
 
-/** Runs the command of a `_CMD` setting as Airflow does: without a shell. What it prints is the setting's value. */
+/** Runs a `_CMD` setting's command without a shell, as Airflow does. Its output is the setting's value. */
 async function runCommand(command: string, env: NodeJS.ProcessEnv): Promise<Sensitive<string>> {
   const [program, ...args] = shellWords(command) ?? []
   if (program === undefined) throw commandFailed()
@@ -296,9 +315,11 @@ async function runCommand(command: string, env: NodeJS.ProcessEnv): Promise<Sens
   return sensitive(stdout.trimEnd())
 }
 
-/** The command's own messages are not shown, because they may hold the secret that it was to print. */
+/**
+ * Creates the error for a failed `_CMD` command. The command's output is omitted, because it may contain the secret.
+ */
 function commandFailed(): ImportError {
-  return new ImportError('import-command', 'a _CMD setting of Airflow failed', {
-    hint: 'run the command of that setting yourself, as the user who runs this; Airflow runs it without a shell',
+  return new ImportError('import-command', 'the command in an Airflow _CMD setting failed', {
+    hint: 'run the command yourself as the same user to see the error; Airflow runs it without a shell',
   })
 }

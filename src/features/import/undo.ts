@@ -1,6 +1,5 @@
 /**
- * Undoes a clean-up: puts back what it removed from the sources. Also lists the undo records in Vault, and deletes
- * them.
+ * Undoes a clean-up by restoring what it removed from the sources. Also lists and deletes the undo records in Vault.
  */
 import type { DatabaseIdentity } from '../../airflow/db/index.ts'
 import {
@@ -26,7 +25,7 @@ export interface RecordOptions extends OperationOptions {
   readonly port?: number | undefined
 }
 
-/** The newest first. */
+/** Lists the undo records, newest first. */
 export function listCleanUps(hub: OpenHub, { port, observer, signal }: RecordOptions): Promise<readonly UndoListed[]> {
   const work = (_: unknown, client: VaultClient): Promise<readonly UndoListed[]> =>
     listUndo(storeOf(hub, client), signal)
@@ -36,12 +35,15 @@ export function listCleanUps(hub: OpenHub, { port, observer, signal }: RecordOpt
 export interface UndoOptions extends RecordOptions {
   readonly source: ImportSource
   readonly paths: readonly string[]
-  /** `undo` in the options names the record: an id, or `last`. */
+  /** The `undo` option selects the undo record: an id, or `last`. */
   readonly options: ImportOptions
   readonly approve: (index: UndoIndex) => Promise<boolean>
 }
 
-/** Undefined when it was not approved. @throws {FinishError | CommandError | VaultError} */
+/**
+ * Restores what a clean-up removed. Returns undefined if the undo was not approved.
+ * @throws {FinishError | CommandError | VaultError}
+ */
 export function undoCleanUp(hub: OpenHub, asked: UndoOptions): Promise<UndoOutcome | undefined> {
   const { options, observer } = asked
   const work = (_: unknown, client: VaultClient): Promise<UndoOutcome | undefined> => undo(hub, client, asked)
@@ -53,7 +55,7 @@ async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Prom
   const listed = await listUndo(storeOf(hub, client), signal)
   const wanted = options.undo ?? 'last'
   const { index: newest } = chosen(listed, wanted)
-  // A dry run does not need the database if the record does not say which one it was.
+  // A dry run does not need the database if the undo record does not identify one.
   const needsDatabase = newest.rows > 0 && (options.dryRun !== true || newest.database !== undefined)
   const database = needsDatabase
     ? await openForWriting(options, await databaseOfSource(source, paths, options))
@@ -72,7 +74,7 @@ async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Prom
   }
 }
 
-/** Removes the record after everything was put back, because it is only one more copy of the secrets then. */
+/** Deletes the undo record once everything is restored, because it is then just an extra copy of the secrets. */
 export async function removeRecord(
   hub: OpenHub,
   client: VaultClient,
@@ -85,15 +87,16 @@ export async function removeRecord(
     if (!(error instanceof VaultError) || error.code !== 'vault-denied') throw error
     warn(
       observer,
-      `the record ${id} stays in Vault: this token may not remove it`,
-      `\`plenum apply\` gives the operator that right; then --undo --forget ${id}`,
+      `the undo record ${id} remains in Vault because your token is not allowed to delete it`,
+      `run \`plenum apply\` to grant that permission to the \`operator\` role, then pass --undo --forget ${id}`,
     )
   }
 }
 
 /**
- * Deletes an undo record for good: nobody can put back what it held. False if that was not approved. @throws
- * {FinishError | VaultError}
+ * Permanently deletes an undo record, so that its clean-up can no longer be undone. Returns false if the deletion was
+ * not approved.
+ * @throws {FinishError | VaultError}
  */
 export function forgetCleanUp(
   hub: OpenHub,
@@ -103,7 +106,7 @@ export function forgetCleanUp(
   const work = async (_: unknown, client: VaultClient): Promise<boolean> => {
     const listed = await listUndo(storeOf(hub, client), signal)
     const one = listed.find((each) => idOf(each) === id)
-    if (one === undefined) throw unknown(listed, `there is no record ${id}`)
+    if (one === undefined) throw unknown(listed, `undo record ${id} not found`)
     if (!(await approve(one))) return false
     await forgetUndo(storeOf(hub, client), id, signal)
     return true
@@ -119,7 +122,7 @@ export interface ForgetOptions extends RecordOptions {
 type Undoable = Extract<UndoListed, { kind: 'record' }>
 
 /**
- * Finds the record with this id. `last` means the newest one that belongs to the database, or else the newest of all.
+ * Finds the undo record with this id. `last` means the newest record for `database`, or else the newest record overall.
  */
 function chosen(listed: readonly UndoListed[], id: string, database?: DatabaseIdentity): Undoable {
   const records = listed.filter((one) => one.kind === 'record')
@@ -127,12 +130,12 @@ function chosen(listed: readonly UndoListed[], id: string, database?: DatabaseId
   const own = database === undefined ? open : open.filter(({ index }) => isOfDatabase(index, database))
   const record = id === 'last' ? (own[0] ?? open[0]) : records.find(({ index }) => index.id === id)
   if (record !== undefined) return record
-  throw unknown(listed, id === 'last' ? 'nothing was cleaned up' : `there is no record ${id}`)
+  throw unknown(listed, id === 'last' ? 'no clean-up to undo' : `undo record ${id} not found`)
 }
 
 function unknown(listed: readonly UndoListed[], message: string): FinishError {
   return new FinishError('finish-undo-unknown', message, {
-    hint: listed.length === 0 ? undefined : `there are: ${listed.map(idOf).join(', ')}`,
+    hint: listed.length === 0 ? undefined : `available undo records: ${listed.map(idOf).join(', ')}`,
   })
 }
 

@@ -1,9 +1,10 @@
 /**
- * Opens the inputs whose plaintext is only in memory, and which a clean-up therefore never edits: pipes, and
- * files that the user's own `sops` decrypts.
+ * Opens inputs whose plaintext exists only in memory, and that a clean-up therefore never edits: pipes, and files
+ * decrypted with the user's `sops`.
  *
- * A SOPS file names the key services that `sops` then logs in to. So only a file that the user named is decrypted,
- * and a Vault among them needs consent, because it would get the user's token.
+ * A SOPS file specifies the key services that `sops` logs in to. For that reason, only files that the user passed
+ * explicitly are decrypted. If a key service is a Vault, consent is required, because it would receive the user's
+ * token.
  */
 import { realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
@@ -20,11 +21,14 @@ import { reading } from './reading.ts'
 export const STANDARD_INPUT = '-'
 
 export interface UneditedFile extends TextFile {
-  /** How to clean it up by hand. */
+  /** Instructions for removing a value from this input manually. */
   readonly instruction: string
 }
 
-/** By absolute path. @throws {ImportError} */
+/**
+ * Opens the pipes and SOPS-encrypted files among `paths`. Returns them keyed by absolute path.
+ * @throws {ImportError}
+ */
 export async function openUnedited(
   paths: readonly string[],
   options: ImportOptions,
@@ -38,7 +42,10 @@ export async function openUnedited(
   return files
 }
 
-/** A pipe such as `<(…)` can be read only once. @throws {ImportError} */
+/**
+ * Checks whether the path is standard input or a pipe such as `<(…)`, which can be read only once.
+ * @throws {ImportError}
+ */
 export function isPipe(path: string): boolean {
   return path === STANDARD_INPUT || reading(path, () => statSync(path)).isFIFO()
 }
@@ -48,14 +55,14 @@ function piped(path: string, { input }: ImportOptions): UneditedFile {
   const bytes = path === STANDARD_INPUT ? (input?.reveal() ?? Buffer.alloc(0)) : openText(path).bytes
   if (bytes.toString().trim() === '')
     throw new ImportError('import-nothing-found', `${shown} is empty`, {
-      hint: 'did the command before the pipe fail?',
+      hint: 'check whether the command that produces the piped input failed',
     })
   const instruction =
-    'once Airflow reads Vault, remove it where the piped text came from: first from the pods, then from its Secret or file'
+    'once Airflow reads Vault, remove the value from the origin of the piped input: first from the pods, then from its Secret or file'
   return { shown, path: resolve(path), bytes, instruction }
 }
 
-/** A key service may ask for a touch or a login. */
+/** The timeout for `sops`. It is long because a key service may wait for a login or a touch on a hardware key. */
 const TIMEOUT_MS = 120_000
 
 async function decrypted(path: string, options: ImportOptions, signal: AbortSignal): Promise<UneditedFile | undefined> {
@@ -74,7 +81,7 @@ async function decrypted(path: string, options: ImportOptions, signal: AbortSign
   if (program === undefined)
     throw new ImportError(
       'import-sops',
-      `${path} is encrypted with SOPS, and PATH has no sops outside of the current folder`,
+      `${path} is encrypted with SOPS, but sops was not found on PATH (programs in the current folder are ignored)`,
       {
         hint: 'install sops; nothing was imported',
       },
@@ -83,19 +90,21 @@ async function decrypted(path: string, options: ImportOptions, signal: AbortSign
   const { failure, status, stdout } = await run(program, args, { env, timeoutMs: TIMEOUT_MS, signal })
   if (failure !== undefined)
     throw new ImportError('import-sops', `cannot decrypt ${path}: ${REASONS.get(status) ?? `sops ${failure}`}`, {
-      hint: `\`sops decrypt ${shellQuote(path)} > /dev/null\` shows the reason; nothing was imported`,
+      hint: `run \`sops decrypt ${shellQuote(path)} > /dev/null\` to see the error; nothing was imported`,
     })
-  const instruction = `once Airflow reads Vault, remove it with \`sops edit ${shellQuote(path)}\`, after what refers to it; Plenum does not rewrite an encrypted file`
+  const instruction = `once Airflow reads Vault, remove any references to the value, then remove the value with \`sops edit ${shellQuote(path)}\` (Plenum does not edit encrypted files)`
   return { ...file, bytes: Buffer.from(stdout), isSopsDotenv: format === 'dotenv', instruction }
 }
 
-/** By the exit status of sops. Its messages are not shown, because they may quote the file. */
+/**
+ * Failure reasons by `sops` exit status. The messages of `sops` itself are not shown, because they may quote the file.
+ */
 const REASONS: ReadonlyMap<number | null, string> = new Map([
-  [128, 'sops has none of its keys'],
-  [51, 'it was changed after it was encrypted'],
+  [128, "sops cannot access any of the file's keys"],
+  [51, 'the file was modified after it was encrypted'],
 ])
 
-/** Gives the entries of these files a place that says what to do by hand. */
+/** Marks the entries found in `files` as not editable, and attaches the instructions for cleaning them up manually. */
 export function withoutEdits(read: Reading, files: ReadonlyMap<string, UneditedFile>): Reading {
   if (files.size === 0) return read
   const found = read.found.map((entry): FoundEntry => {

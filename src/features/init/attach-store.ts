@@ -1,4 +1,7 @@
-/** What `plenum init` does in a folder that has a plenum.yaml: it connects the folder to the store that the file names. */
+/**
+ * Handles `plenum init` in a folder that already has a plenum.yaml, by connecting the folder to the store named in that
+ * file.
+ */
 import { findMissingStore, forgetStore, rememberLocation } from '../../core/runtime/missing-store.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { embeddedOf, type EnvironmentOptions, type FoundHub, openHub, peekHub } from '../../core/runtime/open-hub.ts'
@@ -8,7 +11,7 @@ import { moveStores } from './move-store.ts'
 export interface AttachOptions extends EnvironmentOptions {
   /** Accept that the environment's store is missing, so that the next start creates an empty one. */
   readonly newStore?: boolean | undefined
-  /** Asks whether this folder may use a store of another folder. */
+  /** Asks the user whether this folder may use a store that belongs to another folder. */
   readonly approve: (problem: string) => Promise<boolean>
 }
 
@@ -16,7 +19,10 @@ export type Attached =
   | { readonly outcome: 'unchanged' | 'declined' | 'reset' }
   | { readonly outcome: 'moved' | 'shared'; readonly store: string }
 
-/** Never deletes a store, and never changes plenum.yaml. @throws {CommandError | ProblemsError} */
+/**
+ * Connects an existing hub to its store. Never deletes a store and never changes plenum.yaml.
+ * @throws {CommandError | ProblemsError}
+ */
 export async function attachStore(found: FoundHub, options: AttachOptions): Promise<Attached> {
   const open = (environment: string) => openHub({ ...options, hub: found.file, environment }, silent, 'unchecked')
   if (options.newStore === true) {

@@ -1,4 +1,4 @@
-/** Creates a hub: plenum.yaml and the ignore files. It starts nothing and overwrites nothing. */
+/** Creates a hub's plenum.yaml and ignore files. Does not start a server or overwrite any file. */
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -17,31 +17,34 @@ import { hubNameOf } from '../import/index.ts'
 import { type NewHub, newHubText } from './template.ts'
 
 export interface InitOptions extends ProcessEnvOptions {
-  /** Default: from the name of the folder. */
+  /** The hub's name. By default it is derived from the folder name. */
   readonly name?: string | undefined
   readonly project: string
   readonly signal?: AbortSignal | undefined
 }
 
 export interface HubDraft extends NewHub, FoundHub {
-  /** The plenum.yaml of a hub in a folder above. */
+  /** The path of the plenum.yaml in a parent folder, if there is one. */
   readonly outerHub: string | undefined
-  /** `configured`: its files set up an Airflow or define connections or variables, which `plenum adopt` would move. */
+  /**
+   * What the folder already contains. `configured` means that its files configure Airflow or define connections or
+   * variables, which `plenum adopt` would move.
+   */
   readonly existing: 'none' | 'dags' | 'configured'
 }
 
-/** Reads the folder and writes nothing. @throws {CommandError} */
+/** Inspects the folder and returns the settings for the new hub, without writing anything. @throws {CommandError} */
 export async function draftHub(found: FoundHub, options: InitOptions): Promise<HubDraft> {
   const { folder } = found
   const { name = hubNameOf(basename(folder)), project } = options
   requireName('--name', name)
   requireName('--project', project)
   if (/-project(?:-|$)/.test(name))
-    throw wrongCall('the name of a hub cannot contain "-project"', `use ${name.replaceAll('-project', '_project')}`)
+    throw wrongCall('a hub name cannot contain "-project"', `use ${name.replaceAll('-project', '_project')}`)
   let nearest = folder
   while (!existsSync(nearest)) nearest = dirname(nearest)
   if (!statSync(nearest).isDirectory())
-    throw wrongCall(`${shown(nearest)} is not a folder`, 'give --hub the folder for the new hub')
+    throw wrongCall(`${shown(nearest)} is not a folder`, 'set --hub to the folder for the new hub')
   const env = processEnvOf(options)
   const facts = existsSync(folder) ? await gatherFacts(projectFiles(folder, env)) : undefined
   const installed = facts?.hasAirflowImage === true ? undefined : await findAirflow(folder, env, options.signal)
@@ -70,7 +73,7 @@ export async function draftHub(found: FoundHub, options: InitOptions): Promise<H
 export interface CreatedHub {
   /** The files that were created or extended. */
   readonly files: readonly string[]
-  /** The named store of an earlier plenum.yaml in this folder, if it still exists. */
+  /** The name of the store that an earlier plenum.yaml in this folder used, if that store still exists. */
   readonly earlierStore: string | undefined
 }
 
@@ -88,7 +91,7 @@ export function createHub(draft: HubDraft, options: ProcessEnvOptions): CreatedH
   mkdirSync(folder, { recursive: true })
   writeFileSync(file, text, { flag: 'wx' })
   const files = [file, ...addToIgnoreFile(join(folder, '.gitignore')), ...keepOutOfImages(folder, true)]
-  // A new hub has lost nothing, whatever was in this folder before.
+  // Forget the stores recorded for this folder, so that the new hub does not report them as missing.
   const earlier = readKnownStores(config, { folder })?.folder
   writeKnownStores(config, { folder }, undefined)
   const isKept = earlier !== undefined && earlier !== run.path && homesIn(earlier).some(hasStore)

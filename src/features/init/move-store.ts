@@ -1,5 +1,5 @@
 /**
- * Moves a hub's embedded stores from `.plenum` to the folder that `store` names.
+ * Moves a hub's embedded stores from `.plenum` to the folder specified by `store` in plenum.yaml.
  *
  * Invariant: the originals are deleted only after a complete copy is on disk and in use, so a crash loses nothing.
  */
@@ -18,12 +18,12 @@ const SERVER_FILES =
   /^(?:stores\.json|vault(?:\..+)?|audit\.log.*|\.plenum-audit-reserve|server\.log|port|environments)$/
 const RECORD = /^(?:(?:destinations|revocations|unfinished-restore)\.(.+)\.json|restoring-(.+))$/
 
-/** `to` is the folder of the store `name`. @throws {CommandError} */
+/** Moves the stores to `to`, which is the folder of the store called `name`. @throws {CommandError} */
 export async function moveStores(hub: OpenHub, name: string, to: string): Promise<void> {
   const from = hub.run.path
   if (existsSync(to))
     throw new CommandError('store-unmoved', `cannot move the store in ${shown(from)}: ${to} already exists`, {
-      hint: `to keep both, change \`store\` in plenum.yaml\nto use that one, move ${shown(from)} out of this folder and run \`plenum init\` again`,
+      hint: `to keep both stores, change \`store\` in plenum.yaml\nto use the store at the destination, move ${shown(from)} out of this folder and run \`plenum init\` again`,
     })
   await requireStopped(hub)
   const embedded = new Set([hub.stores.first, ...embeddedOf(hub.hub)])
@@ -31,9 +31,9 @@ export async function moveStores(hub: OpenHub, name: string, to: string): Promis
     const [, environment = '', restoring = ''] = RECORD.exec(file) ?? []
     return SERVER_FILES.test(file) || embedded.has(environment) || embedded.has(restoring)
   })
-  // Other environments use `removed` too, so it also stays.
+  // The `removed` folder is copied rather than moved, because other environments also use it.
   const copied = [...moved, ...(existsSync(join(from, 'removed')) ? ['removed'] : [])]
-  // No store has a name that starts with a dot.
+  // Store names never start with a dot, so this temporary name cannot collide with a store.
   const draft = join(dirname(to), `.${name}.new`)
   claimStore(hub, name)
   rmSync(draft, { recursive: true, force: true })
@@ -56,7 +56,7 @@ async function requireStopped(hub: OpenHub): Promise<void> {
     const run = runOf(hub, environment)
     await waitForOthersTurn({ ...hub, run }, { observer: silent })
     if ((await findRunning(run)) !== undefined)
-      throw new CommandError('store-unmoved', `cannot move the store: the server of ${environment} is running`, {
+      throw new CommandError('store-unmoved', `cannot move the store while the server for ${environment} is running`, {
         hint: `stop it with \`${callFor('down', { environment })}\`, and run \`plenum init\` again`,
       })
   }

@@ -1,9 +1,9 @@
-/** The plenum.yaml of a new hub. Pure. */
+/** Generates the plenum.yaml of a new hub. Pure. */
 import { quotedKey, quotedText } from '../../hub/index.ts'
 
 export interface FoundVersion {
   readonly version: string
-  /** Undefined if the version is assumed. */
+  /** Where the version was detected. Undefined if the version is assumed. */
   readonly source: string | undefined
 }
 
@@ -21,15 +21,15 @@ export function newHubText({ name, project, store, versions: { airflow, provider
 version: 1
 hub: ${quotedText(name)}
 
-# The versions of Airflow and apache-airflow-providers-hashicorp decide which settings Plenum writes.
+# The versions of Airflow and apache-airflow-providers-hashicorp determine which settings Plenum writes.
 airflow:
   version: "${airflow.version}"${note(airflow.source, 'airflow version')}
   provider: "${provider.version}"${note(provider.source, 'airflow providers list')}
 
-# The embedded Vault keeps its data under this name in ~/.local/share/plenum/stores, safe from \`git clean\`.
+# The embedded Vault stores its data under this name in ~/.local/share/plenum/stores, safe from \`git clean\`.
 store: ${quotedText(store)}
 
-# Choose one with -e. For an existing Vault, add:  prod: { vault: { address: https://vault.example.com:8200 } }
+# Select one with -e. For an existing Vault, add:  prod: { vault: { address: https://vault.example.com:8200 } }
 environments:
   dev: { vault: embedded }
 

@@ -1,4 +1,6 @@
-/** Chooses and writes out the settings for one process of Airflow. They hold no secret, and no file is changed. */
+/**
+ * Selects and renders the settings for one Airflow process. The settings contain no secrets, and no file is changed.
+ */
 import { existsSync } from 'node:fs'
 import {
   type AirflowSetting,
@@ -46,16 +48,22 @@ import {
 
 export interface AirflowConfigOptions extends KubernetesConfigOptions {
   readonly format: SettingsFormat | 'compose' | 'pod' | KubernetesFormat
-  /** The team whose process it is. */
+  /** The team that the process belongs to. */
   readonly project?: string | undefined
-  /** Default: the workers of `project`; without one, the processes that serve all teams. */
+  /**
+   * The process to configure. Defaults to the workers of `project`, or to the processes shared by all teams if no
+   * project is set.
+   */
   readonly process?: ProcessKind | 'api-server' | undefined
 }
 
 export interface AirflowConfig {
   readonly text: string
   readonly settings: readonly AirflowSetting[]
-  /** Where teams have roles: how to start the process, and what it reads. Where Airflow runs elsewhere: what to copy. */
+  /**
+   * Instructions for the user: how to start the process and what it can read (if teams have their own roles), and which
+   * files to copy (if Airflow runs on other machines).
+   */
   readonly note: string | undefined
   /** For the Kubernetes formats: the roles that the pods log in with. */
   readonly roles?: readonly HubRole[]
@@ -74,7 +82,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   if (service?.sharesNetwork === true && !hasAgent && hub.target.kind === 'embedded')
     warn(observer, LOOPBACK_ALONE, LISTEN_HINT)
   if (format === 'pod' && hub.target.kind === 'embedded') warn(observer, NO_POD, OTHER_VAULT)
-  // Pods get their agent as a sidecar, so nobody has to start one.
+  // Ignore the configured agent: pods run their agent as a sidecar, so the user does not need to start one.
   const unaided = { ...hub, target: { ...hub.target, agent: undefined } }
   const common = airflowSettings(ofKubernetes === undefined ? hub : unaided, role, endpoint)
   for (const warning of common.warnings) warn(observer, warning)
@@ -94,9 +102,13 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   const there = filesOnAirflow(hub, role)
   const namesCopy = !hasAgent && caPathOnAirflow(hub, role, endpoint) === there.authority
   if (role.login !== undefined && namesCopy && !existsSync(authority))
-    warn(observer, `${shown(authority)} is not there yet`, '`plenum up` copies the CA certificates there')
+    warn(observer, `${shown(authority)} does not exist yet`, 'run `plenum up` to copy the CA certificates to that path')
   if (role.login === undefined && !existsSync(kwargs))
-    warn(observer, `${shown(kwargs)} is not there yet`, "`plenum up` issues Airflow's credentials and writes it")
+    warn(
+      observer,
+      `${shown(kwargs)} does not exist yet`,
+      "run `plenum up` to issue Airflow's credentials and write the file",
+    )
 
   const settings: AirflowSettings = {
     ...common,
@@ -114,7 +126,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
     start === undefined
       ? CENTRAL
       : isPodOfTask
-        ? "the team's tasks name the file as pod_template_file in their executor_config"
+        ? "set pod_template_file to this file in the executor_config of the team's tasks"
         : startNote(start)
   const isCopied = there.folder !== folder && format !== 'pod' && !hasAgent
   const notes = [
@@ -137,12 +149,12 @@ interface Chosen {
 function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
   if (hub.teams === undefined && (project ?? process) !== undefined)
     throw wrongCall(
-      'all processes of this Airflow have the same settings',
-      'with  teams: apart  in plenum.yaml each team has its own',
+      '--project and --for do not apply, because all Airflow processes of this hub use the same settings',
+      'to give each team its own settings, set `teams: apart` in plenum.yaml',
     )
   if (project === undefined) {
     if (process !== undefined && process !== 'api-server')
-      throw wrongCall(`each team has a ${process} of its own`, 'name the team with --project')
+      throw wrongCall(`each team has its own ${process}`, 'specify the team with --project')
     const purpose: RolePurpose = process === undefined ? centralReader(hub) : { kind: 'shared' }
     return purpose.kind === 'shared'
       ? { purpose, title: 'the API server (or webserver) and the scheduler' }
@@ -151,8 +163,8 @@ function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
   requireProject(hub, project)
   if (process === 'api-server')
     throw wrongCall(
-      "the API server hands what it reads to every task, so it gets no team's role",
-      'leave out --project',
+      "the API server cannot use a team's role, because it passes the secrets that it reads to every task",
+      'omit --project',
     )
   const kind = process ?? 'worker'
   const start = teamProcess(kind, vaultNameOf(hub, project), hub.airflow.version)
@@ -160,20 +172,20 @@ function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
 }
 
 const CENTRAL =
-  "they read only what is shared with all, and so does a LocalExecutor, DAG processor or triggerer with these settings. --project prints a team's own"
-const NO_POD = 'no pod reaches the embedded server'
-const OTHER_VAULT = 'choose an environment with the address of a Vault: -e'
+  "these settings give access only to the entries shared with all teams, even if a LocalExecutor, DAG processor or triggerer uses them. Pass --project to print a team's settings"
+const NO_POD = 'pods cannot reach the embedded server'
+const OTHER_VAULT = 'use -e to select an environment that has a Vault address'
 const ORDINARY_TOKEN =
-  "the role needs a token with its audience, and these settings name the pod's ordinary token, which is for the cluster's API"
+  "the role requires a token issued for its audience, but these settings use the pod's default token, which is issued for the Kubernetes API"
 const PROJECT_TOKEN = 'use `plenum airflow config helm` or `patch`, or set token_file to a projected token'
 const LOOPBACK_ALONE =
-  'the embedded server listens on 127.0.0.1 alone: containers reach it through the network of the host'
+  "the embedded server listens only on 127.0.0.1, so containers must use the host's network to reach it"
 const LISTEN_HINT =
-  "to give them a network of their own, write  listen: 172.17.0.1:8200  beside vault: embedded in plenum.yaml (the address of Docker's bridge)"
+  "to give the containers their own network, add `listen: 172.17.0.1:8200` (Docker's bridge address) next to `vault: embedded` in plenum.yaml"
 
 /**
- * The address of Vault for the settings. They can be shown before the embedded server runs: then this is the address
- * that it will have.
+ * Returns the Vault address to put in Airflow's settings. If the embedded server is not running yet, returns the
+ * address that it will have.
  */
 async function whereAirflowLooks(hub: OpenHub, observer: Observer): Promise<AirflowEndpoint> {
   if (hub.target.kind === 'remote') return locateVault(hub)
@@ -182,8 +194,8 @@ async function whereAirflowLooks(hub: OpenHub, observer: Observer): Promise<Airf
   if (running === undefined)
     warn(
       observer,
-      `the embedded server is not running; these settings are for ${address}`,
-      `\`${callFor('up', hub)}\` starts it`,
+      `the embedded server is not running; these settings assume that it will listen at ${address}`,
+      `start it with \`${callFor('up', hub)}\``,
     )
   return { address, namespace: undefined, caCertFile: undefined, connection: {} }
 }

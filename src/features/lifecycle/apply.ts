@@ -1,4 +1,4 @@
-/** Applies plenum.yaml to Vault, or one project of it, and publishes what the web UI needs. */
+/** Applies plenum.yaml, or one of its projects, to Vault and publishes the data that the web UI needs. */
 import { NOTHING_DONE } from '../../core/apply/result.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
@@ -21,13 +21,13 @@ import { planReads, publishIndexes } from '../publish/index.ts'
 
 export interface ApplyHubOptions extends PlanHubOptions {
   readonly approve: Approve
-  /** Makes the client. Default: the operator's. */
+  /** Creates the Vault client. Defaults to logging in as the operator. */
   readonly enter?: VaultWork<Applied>['enter']
-  /** Runs with the same login, if something was changed. */
+  /** Called with the same login after the apply, if anything was changed. */
   readonly afterChanges?: (endpoint: Endpoint, client: VaultClient) => Promise<void>
 }
 
-/** Reports the plan, asks, and carries it out. @throws {HubReferenceError | CommandError | VaultError} */
+/** Reports the plan, asks for approval and executes it. @throws {HubReferenceError | CommandError | VaultError} */
 export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise<Applied> {
   const { overwrite = false, atOnce, handOver, project, signal, approve } = options
   const observer = withOneExpiryWarning(options.observer)

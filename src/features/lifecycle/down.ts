@@ -1,4 +1,4 @@
-/** Stops the embedded server of an environment, and waits until its process has ended. */
+/** Stops an environment's embedded server and waits for its process to exit. */
 import { CommandError } from '../../base/findings/failure.ts'
 import { findRun, type HubOptions, shown } from '../../core/runtime/open-hub.ts'
 import { findMoved, findRunning } from '../../core/runtime/running.ts'
@@ -9,25 +9,29 @@ const TIMEOUT_MS = 15_000
 
 export interface StoppedServer {
   readonly pid: number
-  /** The folder in which its data stays. */
+  /** The folder that contains the server's data. */
   readonly data: string
 }
 
-/** For a server in another process; `StartedHub.close` stops one in this. Undefined if none runs. @throws {CommandError} */
+/**
+ * Stops a server that runs in another process, or returns undefined if none is running. Use `StartedHub.close` for a
+ * server in this process.
+ * @throws {CommandError}
+ */
 export async function bringDown(options: HubOptions): Promise<StoppedServer | undefined> {
   const folder = findRun(options)
   const running = await findRunning(folder)
-  // A repository can bring such a record, so the process that it names gets no signal.
+  // The record of a moved server could come from an untrusted repository, so never send a signal to the PID in it.
   const moved = running === undefined ? await findMoved(folder) : undefined
   if (moved !== undefined)
-    throw new CommandError('store-locked', 'the server that was started before this folder moved still runs', {
-      hint: `check with \`ps ${moved.pid}\` that it is Plenum's, then stop it with \`kill ${moved.pid}\``,
+    throw new CommandError('store-locked', 'a server that was started before this folder was moved is still running', {
+      hint: `run \`ps ${moved.pid}\` to confirm that the process is Plenum, then stop it with \`kill ${moved.pid}\``,
     })
   if (running === undefined) return undefined
   process.kill(running.pid, 'SIGTERM')
   if (!(await waitUntil({ waitMs: TIMEOUT_MS, intervalMs: 50 }, () => !isAlive(running.pid))))
     throw new CommandError('down-timeout', `process ${running.pid} did not stop within ${TIMEOUT_MS / 1000} s`, {
-      hint: `look at ${shown(folder.serverLog)}; \`kill -9 ${running.pid}\` loses no acknowledged write`,
+      hint: `check ${shown(folder.serverLog)}, or force it to stop with \`kill -9 ${running.pid}\` (no acknowledged write is lost)`,
     })
   return { pid: running.pid, data: folder.vault }
 }

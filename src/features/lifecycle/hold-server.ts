@@ -1,8 +1,8 @@
 /**
- * Keeps the embedded server available for one `plenum run`. It uses the server that runs, or starts one in this process.
+ * Keeps the embedded server available during one `plenum run`. Uses the running server, or starts one in this process.
  *
- * Invariant: when another process stops its server, this one starts it again at the same address. So several `plenum run`
- * of one hub may start and end in any order.
+ * Invariant: if the process that owns the server stops it, this process restarts the server at the same address.
+ * Several `plenum run` commands for one hub can therefore start and exit in any order.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describeFailure } from '../../base/findings/failure.ts'
@@ -30,10 +30,13 @@ export interface HeldServer {
   release(): Promise<void>
 }
 
-/** Airflow's backend retries a refused connection for 0.6 s. */
+/** How often to check that the server is alive. Airflow's backend retries a refused connection for only 0.6 s. */
 const WATCH_MS = 25
 
-/** Applies plenum.yaml as `up` does, but deletes no entry. @throws {CommandError | VaultError} */
+/**
+ * Makes the server available and applies plenum.yaml as `up` does, but without deleting entries.
+ * @throws {CommandError | VaultError}
+ */
 export async function holdServer(hub: OpenHub, options: OperationOptions): Promise<HeldServer> {
   const { observer, signal } = options
   const resolved = resolveIncluded(hub)
@@ -46,7 +49,7 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
       approve: async () => true,
     }
     const report = await makeReady(hub, { ...fixed, resolved, endpoint, client, observer, signal })
-    if (report === undefined) throw new Error('a plan that nobody is asked about was not approved')
+    if (report === undefined) throw new Error('an auto-approved plan was unexpectedly rejected')
     return report
   }
   return inTurn(hub, options, async () => {
@@ -68,7 +71,10 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
   })
 }
 
-/** Returns the function that ends the watch, and stops the server if this process has taken it over. */
+/**
+ * Watches the other process's server and restarts it in this process if it exits. Returns a function that stops
+ * watching, and also stops the server if this process took it over.
+ */
 function standBy(hub: OpenHub, first: RunningServer, observer: Observer): () => Promise<void> {
   const watch = new AbortController()
   const takeOver = async (): Promise<Embedded | undefined> => {
@@ -80,14 +86,14 @@ function standBy(hub: OpenHub, first: RunningServer, observer: Observer): () => 
         async () => (await findRunning(hub.run)) ?? start(hub, Number(new URL(first.address).port), observer),
       )
       if (!('pid' in next)) return next
-      if (next.address !== first.address) throw new Error(`it now runs at ${next.address}`)
+      if (next.address !== first.address) throw new Error(`the server is now running at ${next.address}`)
       pid = next.pid
     }
     return undefined
   }
   const taken = takeOver().catch((error: unknown) => {
     const why = describeFailure(error).problems.map(({ message }) => message)
-    const text = `the embedded server at ${first.address} has stopped, so Airflow's lookups fail: ${why.join('; ')}`
+    const text = `the embedded server at ${first.address} has stopped, so Airflow's lookups will fail: ${why.join('; ')}`
     warn(observer, text, 'stop this command and start it again')
     return undefined
   })

@@ -1,2 +1,2 @@
-/** What other features use of `lifecycle`. */
+/** The exports of `lifecycle` that other features use. */
 export { applyHub } from './apply.ts'

@@ -1,16 +1,19 @@
-/** Keeps the user's login valid for the Airflow of `plenum run`, which may run for longer than a token lasts. */
+/** Keeps the user's login valid during `plenum run`, because Airflow may run for longer than the token's lifetime. */
 import { describeFailure } from '../../base/findings/failure.ts'
 import type { OwnLogin } from '../../core/credentials/airflow-login.ts'
 import type { Identity } from '../../core/runtime/identity.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 
 const MIN_PAUSE_MS = 1000
-/** Also how soon a revoked login is reported. */
+/** The maximum time between renewals, which also limits how long a revoked login goes unreported. */
 const MAX_PAUSE_MS = 30_000
 const MAX_APPROLE_PAUSE_MS = 1_200_000
 const RETRY_MS = 10_000
 
-/** Returns the function that stops it. A failure is reported once, until the login works again. */
+/**
+ * Starts renewing the login and returns a function that stops the renewals. Consecutive failures produce only one
+ * warning.
+ */
 export function keepRenewed(own: OwnLogin, observer: Observer): () => Promise<void> {
   let timer: NodeJS.Timeout | undefined
   let renewing = Promise.resolve()
@@ -26,9 +29,14 @@ export function keepRenewed(own: OwnLogin, observer: Observer): () => Promise<vo
       isFailing = false
     } catch (error) {
       const [problem] = describeFailure(error).problems
-      if (!isFailing) warn(observer, `Airflow's lookups fail without your login: ${problem?.message}`, problem?.hint)
+      if (!isFailing)
+        warn(
+          observer,
+          `your login could not be renewed, and Airflow's lookups will fail without it: ${problem?.message}`,
+          problem?.hint,
+        )
       isFailing = true
-      // Repeating a refused secret ID would make Vault lock its role.
+      // Do not retry an AppRole login: repeating a rejected secret ID would make Vault lock the role.
       if (own.identity.method !== 'approle') after(RETRY_MS)
     }
   }
@@ -40,7 +48,7 @@ export function keepRenewed(own: OwnLogin, observer: Observer): () => Promise<vo
   }
 }
 
-/** With AppRole, each refresh creates a token. */
+/** Returns the delay before the next refresh. AppRole refreshes less often, because each refresh creates a token. */
 function pauseBefore({ method, expiresAt = Number.POSITIVE_INFINITY }: Identity): number {
   return Math.min(
     method === 'approle' ? MAX_APPROLE_PAUSE_MS : MAX_PAUSE_MS,

@@ -1,4 +1,6 @@
-/** The formats of `plenum airflow config` for Kubernetes: chart values, a patch for manifests, and a `pod_override`. */
+/**
+ * The Kubernetes formats of `plenum airflow config`: Helm chart values, a patch for manifests, and a `pod_override`.
+ */
 import type { AirflowSetting } from '../../airflow/index.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
 import type { AirflowEndpoint } from '../../core/credentials/airflow-files.ts'
@@ -22,7 +24,7 @@ export interface KubernetesConfigOptions extends ReleaseOptions {
   readonly project?: string | undefined
   /** For `helm`: the chart's `executor`. Default: CeleryExecutor. */
   readonly executor?: string | undefined
-  /** For `patch`. Default: one container, `airflow`. */
+  /** For `patch`: the containers that run Airflow. Defaults to one container named `airflow`. */
   readonly container?: readonly string[] | undefined
   readonly initContainer?: readonly string[] | undefined
   readonly observer: Observer
@@ -35,7 +37,10 @@ export interface KubernetesConfig {
   readonly roles?: readonly HubRole[]
 }
 
-/** `role` is the one that the flags chose, and `more` what its process needs besides the backend. */
+/**
+ * Renders the settings in a Kubernetes format. `role` is the role selected by the flags, and `more` lists the settings
+ * that its process needs in addition to the secrets backend.
+ */
 export function configureForKubernetes(
   hub: OpenHub,
   format: KubernetesFormat,
@@ -44,14 +49,14 @@ export function configureForKubernetes(
 ): KubernetesConfig {
   const { project, observer } = options
   if (format === 'helm' && project !== undefined)
-    throw wrongCall("the chart's values cover all teams", 'leave out --project')
+    throw wrongCall('--project cannot be used with helm, because the chart values cover all teams', 'omit --project')
   if (format === 'pod-override' && project === undefined)
     throw wrongCall(
-      "a pod_override gives a task its team's role",
-      'name the team with --project. Without teams, `plenum airflow config helm` covers the pods of tasks too',
+      "pod-override requires --project, because it assigns a team's role to a task",
+      'specify the team with --project. If the hub has no teams, `plenum airflow config helm` also configures the task pods',
     )
   const address = endpoint.airflowAddress ?? endpoint.address
-  if (isLoopback(address)) warn(observer, `pods do not reach ${address}`, 'set airflow_address in plenum.yaml')
+  if (isLoopback(address)) warn(observer, `pods cannot reach ${address}`, 'set airflow_address in plenum.yaml')
   const pods = podsOf(hub, endpoint, format === 'patch' ? role : undefined)
   const noAgent = format === 'pod-override' ? undefined : whyNoSidecar(hub, pods.roles)
   if (noAgent !== undefined) warn(observer, noAgent.text, noAgent.hint)
@@ -60,12 +65,14 @@ export function configureForKubernetes(
   if (lacking.length > 0)
     warn(
       observer,
-      `this machine has no credentials of ${lacking.join(', ')}`,
-      `run \`${callFor('up', hub)}\`, and then this command again`,
+      `this machine has no credentials for ${lacking.join(', ')}`,
+      `run \`${callFor('up', hub)}\`, then run this command again`,
     )
   const commands = secretCommands(hub, pods, namespace)
   const notes =
-    commands.length === 0 ? [] : [['create the Secrets, and again after each renewal:', ...commands].join('\n  ')]
+    commands.length === 0
+      ? []
+      : [['create the Secrets with these commands, and repeat them after each renewal:', ...commands].join('\n  ')]
   const values = options.executor === undefined ? {} : { executor: options.executor }
   const release = { name, values, airflowVersion: hub.hub.airflow.version }
   if (format === 'patch') return { ...patchOf(pods, role, more, options), notes, roles: pods.roles }
@@ -73,20 +80,20 @@ export function configureForKubernetes(
     const team = pods.teams.find((one) => one.project === project)
     if (team === undefined) throw wrongCall(`${project} reads only shared entries, so its tasks need no pod_override`)
     const how =
-      "the pod template has to have the token and the CA, as the chart's has with `plenum airflow config helm`"
+      "the pod template must provide the token and the CA certificate; `plenum airflow config helm` adds both to the chart's template"
     return { text: renderPodOverride(routed(team, release)), settings: team.settings, notes: [...notes, how] }
   }
   for (const { role: own, accounts } of unadmittedAccounts(pods, release, namespace))
     warn(
       observer,
-      `${shortRoleName(own)} does not admit these accounts of the release ${name} in ${namespace}: ${accounts.join(', ')}`,
-      'add them in plenum.yaml, or pass the right --release and --namespace',
+      `role ${shortRoleName(own)} does not allow these service accounts of release ${name} in namespace ${namespace}: ${accounts.join(', ')}`,
+      'add the accounts in plenum.yaml, or pass the correct --release and --namespace',
     )
   for (const option of hiddenOptions(hub.hub.airflow.options.keys(), values))
     warn(
       observer,
       `the chart sets ${variableOfOption(option)}, so Airflow ignores the value in Vault`,
-      `once Vault has the cluster's value, set ${SWITCHES}.${variableOfOption(option)}: false. \`plenum adopt --kubectl\` compares the two`,
+      `once Vault has the same value as the cluster, set \`${SWITCHES}.${variableOfOption(option)}: false\`. Run \`plenum adopt --kubectl\` to compare the values`,
     )
   const ofTeams = pods.teams.length === 0 ? [] : [SHARED_ONLY, 'worker sets need version 1.19 of the chart']
   return {
@@ -110,7 +117,8 @@ function patchOf(
     {
       containers: container.length === 0 ? ['airflow'] : container,
       initContainers: initContainer,
-      // The central processes differ in their accounts, and so in their rights in the cluster.
+      // Set the service account only for teams. The shared processes each have their own account, with different
+      // permissions in the cluster.
       account: purpose.kind === 'team' ? named[0]?.name : undefined,
     },
   )

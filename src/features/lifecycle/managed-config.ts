@@ -1,7 +1,7 @@
 /**
- * The formats of `plenum airflow config` for Astro, Amazon MWAA and Cloud Composer.
+ * The `plenum airflow config` formats for Astro, Amazon MWAA and Cloud Composer.
  *
- * Invariant: the secret ID goes only into the private file. Neither the result nor a printed command holds it.
+ * Invariant: the secret ID is written only to the private file. It never appears in the result or in a printed command.
  */
 import { join } from 'node:path'
 import {
@@ -31,13 +31,13 @@ export interface ManagedConfigOptions {
 
 export interface LoadStep {
   readonly text: string
-  /** For a POSIX shell. The user fills in the words in capitals. */
+  /** POSIX shell commands. The user replaces the upper-case placeholders. */
   readonly commands: readonly string[]
 }
 
 export interface ManagedConfig {
   readonly service: ManagedService
-  /** The private file. */
+  /** The private file that contains the settings, including the secret ID. */
   readonly file: string
   readonly steps: readonly LoadStep[]
 }
@@ -61,7 +61,7 @@ export async function configureManagedService(
   prepareRunFolder(hub.run)
   // `astro deploy` copies the project's folder into the image.
   for (const file of service === 'astro' ? keepOutOfImages(join(hub.run.path, '..')) : [])
-    warn(options.observer, `added .plenum to ${shown(file)}, so that no image gets its credentials`)
+    warn(options.observer, `added .plenum to ${shown(file)} to keep credentials out of images`)
   writeManagedFiles(files, service, { options: settings, credentials, caCert })
   for (const { text, hint } of warningsFor(hub, service, settings.address)) warn(options.observer, text, hint)
   const own = managedFiles(files, service)
@@ -74,24 +74,24 @@ function readerFor({ hub, target }: OpenHub, title: string, { project, process }
   if (target.kind === 'embedded')
     throw wrongCall(
       `${title} cannot reach the embedded server`,
-      'choose an environment with the address of a Vault: -e',
+      'use -e to select an environment that has a Vault address',
     )
   if (hub.teams === 'apart')
     throw wrongCall(
       `${title} gives all workers the same settings, so it cannot isolate teams`,
-      'give each team a hub and a deployment of its own, or remove  teams: apart  from plenum.yaml',
+      'give each team its own hub and deployment, or remove `teams: apart` from plenum.yaml',
     )
   if ((project ?? process) !== undefined)
-    throw wrongCall(`${title} gives all processes the same settings`, 'leave out --project and --for')
+    throw wrongCall(`${title} gives all processes the same settings`, 'omit --project and --for')
   const role = roleOf(accessOf(hub, target), { kind: 'airflow' })
   if (role.login !== undefined)
     throw wrongCall(
-      `Plenum connects ${title} with AppRole only, and this environment has a ${role.login.kind} login`,
-      'remove airflow_auth from it in plenum.yaml, and run `plenum up`',
+      `Plenum supports only AppRole login for ${title}, but this environment uses ${role.login.kind} login`,
+      'remove airflow_auth from this environment in plenum.yaml, then run `plenum up`',
     )
   if (target.agent?.ports[shortRoleName(role)] !== undefined)
     throw wrongCall(
-      `the agent cannot run beside Airflow on ${title}`,
+      `the agent cannot run alongside Airflow on ${title}`,
       "remove Airflow's agent from this environment in plenum.yaml",
     )
   return role
@@ -99,14 +99,20 @@ function readerFor({ hub, target }: OpenHub, title: string, { project, process }
 
 function requireReachable(hub: OpenHub, title: string, endpoint: Endpoint): void {
   if (!isDeclared(hub, endpoint))
-    throw wrongCall('VAULT_ADDR names another address than plenum.yaml, and the secret ID would go there', 'unset it')
+    throw wrongCall(
+      'refusing to send the secret ID to VAULT_ADDR, which differs from the address in plenum.yaml',
+      'unset VAULT_ADDR',
+    )
   const address = endpoint.airflowAddress ?? endpoint.address
   if (isLoopback(address))
-    throw wrongCall(`${title} cannot reach ${address}`, 'set airflow_address in plenum.yaml to an address that it can')
+    throw wrongCall(
+      `${title} cannot reach ${address}`,
+      'set airflow_address in plenum.yaml to an address that the service can reach',
+    )
   if (endpoint.connection.clientCert !== undefined)
     throw wrongCall(
-      `this environment uses a client certificate, and ${title} has no private file for its key`,
-      'declare an environment whose address needs none',
+      `this environment uses a client certificate, but ${title} cannot store its key in a private file`,
+      'declare an environment whose address does not require a client certificate',
     )
 }
 
@@ -118,21 +124,24 @@ function* warningsFor(
   const installed = service === 'mwaa' ? mwaaProvider(airflow.version) : airflow.provider
   if (!`${installed}.`.startsWith(`${airflow.provider}.`))
     yield {
-      text: `MWAA's constraints for Airflow ${airflow.version} have provider ${installed}, and plenum.yaml says ${airflow.provider}. The settings are for ${installed}`,
+      text: `MWAA's constraints for Airflow ${airflow.version} pin provider ${installed}, but plenum.yaml specifies ${airflow.provider}. The settings were generated for ${installed}`,
       hint: `set airflow.provider to "${installed}", so that \`plenum verify\` reads entries as that provider does`,
     }
   for (const text of [...versionWarnings(airflow.version, installed), ...transportWarnings(address)]) yield { text }
   for (const option of airflow.options.keys())
     if (SERVICE_OPTIONS.has(option))
       yield {
-        text: `${SERVICE_TITLES[service]} sets ${option} itself, so the settings leave it out and the value in Vault is not used`,
-        hint: 'remove it from airflow.options, unless another Airflow of this hub needs it',
+        text: `${SERVICE_TITLES[service]} sets ${option} itself, so the option is omitted from the settings and the value in Vault is not used`,
+        hint: 'remove the option from airflow.options, unless another Airflow deployment of this hub needs it',
       }
 }
 
 const word = (path: string): string => shellQuote(shown(path))
 
-/** `input` fails if `get-environment` printed nothing. A hidden value must not be sent back in place of the real one. */
+/**
+ * A jq filter that merges the new options into the current ones. It fails if `get-environment` printed nothing, or if a
+ * value is masked, because the mask would overwrite the real value.
+ */
 const MERGE = `input as $current | $current + input | if any(.[]; . == "***") then error("an option is hidden: use the console") else . end`
 
 const STEPS: Readonly<Record<ManagedService, (files: ManagedFiles, pin: string, hasCa: boolean) => LoadStep[]>> = {
@@ -153,16 +162,24 @@ const STEPS: Readonly<Record<ManagedService, (files: ManagedFiles, pin: string, 
   mwaa({ folder, settings, ca }, _, hasCa) {
     const merged = join(folder, 'merged.json')
     return [
-      { text: `Add ${PROVIDER} to requirements.txt, without a version: the constraints choose it.`, commands: [] },
+      {
+        text: `Add ${PROVIDER} to requirements.txt without a version. MWAA's constraints determine the version.`,
+        commands: [],
+      },
       ...(hasCa
-        ? [{ text: `Add the lines of ${shown(ca)} to the startup script. They write Vault's CA.`, commands: [] }]
+        ? [
+            {
+              text: `Add the contents of ${shown(ca)} to the startup script, which then writes Vault's CA certificate.`,
+              commands: [],
+            },
+          ]
         : []),
       {
         text: 'Upload the changes and update the environment first: Airflow does not start without the provider.',
         commands: [],
       },
       {
-        text: 'Load the settings. An update can replace all configuration options, so this merges them with the current ones.',
+        text: 'Load the settings. An update can replace all configuration options, so this command merges the new options with the current ones.',
         commands: [
           [
             '(umask 077',
@@ -180,12 +197,12 @@ const STEPS: Readonly<Record<ManagedService, (files: ManagedFiles, pin: string, 
     const copy = `gcloud composer environments storage plugins import --environment ENVIRONMENT --location LOCATION --source ${word(ca)}`
     return [
       {
-        text: 'Install the provider first, unless the image has this version: Airflow does not start without it.',
+        text: 'Install the provider first, unless the image already has this version. Airflow does not start without the provider.',
         commands: [`${update} --update-pypi-package ${shellQuote(pin)}`],
       },
       ...(hasCa ? [{ text: "Upload Vault's CA.", commands: [copy] }] : []),
       {
-        text: 'Load the settings. Whoever may view the environment can then read the secret ID.',
+        text: 'Load the settings. Anyone who can view the environment can then read the secret ID.',
         commands: [`${update} --flags-file ${word(settings)}`],
       },
     ]

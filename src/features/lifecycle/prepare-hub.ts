@@ -1,6 +1,6 @@
 /**
- * What `plenum up` does once the hub's Vault runs, embedded or not: apply, issue credentials, write Airflow's files,
- * verify.
+ * The steps of `plenum up` once the hub's Vault (embedded or external) is running: apply, issue credentials, write
+ * Airflow's files and verify.
  */
 import { dirname } from 'node:path'
 import { renderSettings, versionWarnings } from '../../airflow/index.ts'
@@ -38,14 +38,14 @@ export interface ReadyOptions extends OperationOptions {
   readonly atOnce?: boolean | undefined
   /** Entries that plenum.yaml no longer declares are reported instead of deleted. Default false. */
   readonly keepsEntries?: boolean | undefined
-  /** Leaves out the warnings about versions, which are the same at each start. Default false. */
+  /** Omits the version warnings, which are the same on every start. Default false. */
   readonly skipsAdvice?: boolean | undefined
-  /** Does not publish the index, which takes reading all DAG code. Default false. */
+  /** Skips publishing the index, which requires reading all DAG code. Default false. */
   readonly skipsIndex?: boolean | undefined
   readonly approve: Approve
 }
 
-/** `undefined` when the plan was not approved. */
+/** Runs the steps of `plenum up` on a running Vault. Returns `undefined` if the plan was not approved. */
 export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<UpReport | undefined> {
   const { endpoint, client, overwrite, atOnce, signal, approve } = options
   const observer = withOneExpiryWarning(options.observer)
@@ -65,7 +65,7 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
   const kept = new Set(options.keepsEntries === true ? whole.changes.filter(deletesEntry) : [])
   const plan = { ...whole, changes: whole.changes.filter((change) => !kept.has(change)) }
   const idle = plan.changes.length === 0
-  // The embedded server is this person's own, so `up` changes it without a question.
+  // The embedded server belongs to the current user, so `up` changes it without asking for confirmation.
   if (!idle && endpoint.kind !== 'embedded' && !(await approve(plan, endpoint))) return undefined
   const apply = idle ? NOTHING_DONE : await executePlan(hub, plan, { access, resolved, client, observer, signal })
   await noteWritten(hub.hub, client, observer)
@@ -122,7 +122,7 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
 
 const KEPT = {
   text: 'is no longer declared, but is still in Vault',
-  hint: '`plenum apply` deletes it',
+  hint: 'run `plenum apply` to delete it',
 }
 
 function deletesEntry({ action, kind, place }: Change): boolean {
@@ -130,7 +130,7 @@ function deletesEntry({ action, kind, place }: Change): boolean {
 }
 
 function interrupted({ done, left, notDone }: ApplyResult): CommandError {
-  return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} left`, {
-    hint: 'run it again: it goes on where it stopped',
+  return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} remaining`, {
+    hint: 'run the command again to resume',
   })
 }

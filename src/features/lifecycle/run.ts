@@ -1,4 +1,7 @@
-/** The work of `plenum run`: runs a command with Airflow's secrets backend, and leaves nothing running. */
+/**
+ * Implements `plenum run`: runs a command with Airflow's secrets backend configured, and leaves nothing running
+ * afterwards.
+ */
 import { basename } from 'node:path'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -27,7 +30,10 @@ import { connect, usesAppRole } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 
 export interface RunOptions extends OperationOptions, ProgramOptions {
-  /** With `teams: apart`, the team whose tasks the command runs. Default: the only project of the hub or of the login. */
+  /**
+   * With `teams: apart`, the team whose tasks the command runs. Defaults to the hub's only project, or the only project
+   * that the login can access.
+   */
   readonly project?: string | undefined
   /** Called just before the command starts. From then on signals are passed to the command. */
   readonly onReady: (ready: Ready) => void
@@ -38,11 +44,14 @@ export interface Ready {
   readonly login: AirflowLogin
   /** With `teams: apart`, the team whose entries Airflow reads. */
   readonly project: string | undefined
-  /** Set on the embedded server, to which plenum.yaml is applied first. */
+  /** The result of applying plenum.yaml before the start. Set only when the embedded server is used. */
   readonly report: UpReport | undefined
 }
 
-/** @throws {CommandError | VaultError} before the command is started. */
+/**
+ * Runs `command` with Airflow's settings and returns how it exited.
+ * @throws {CommandError | VaultError} only before the command is started
+ */
 export async function runWithAirflow(
   hub: OpenHub,
   command: readonly string[],
@@ -65,7 +74,7 @@ export async function runWithAirflow(
           requireCurrentCheckout({ hub: hub.hub, client, signal }),
         )
       signal.throwIfAborted()
-      // These are still caught while the server stops, so that a second Ctrl-C does not cut that short.
+      // Signals are still caught while the server shuts down, so that a second Ctrl-C does not interrupt the shutdown.
       release = catchSignals((name) => program?.pass(name))
       onReady({ endpoint, login, project, report: held?.report })
       program = startProgram(command, login.env, { ...options, ownSession: isStandalone(command) })
@@ -85,21 +94,26 @@ export async function runWithAirflow(
 }
 
 /**
- * `airflow standalone` stops its components with SIGTERM. If the terminal's SIGINT has reached them too, the triggerer or
- * the scheduler hangs (seen in 2.11 and 3.3).
+ * Detects `airflow standalone`, which stops its components with SIGTERM. If they also receive the terminal's SIGINT,
+ * the triggerer or the scheduler hangs (seen in 2.11 and 3.3).
  */
 function isStandalone(command: readonly string[]): boolean {
   return command.at(-1) === 'standalone' && basename(command.at(-2) ?? '') === 'airflow'
 }
 
-/** Otherwise Airflow would start, and report each connection as not defined. @throws {CommandError} */
+/**
+ * Checks that the login can read values. Without this check, Airflow would start and report every connection as not
+ * defined.
+ * @throws {CommandError}
+ */
 function requireReader({ hub }: OpenHub, identity: Identity, project: string | undefined, observer: Observer): void {
   const { privilege, grants } = identity
   const counts = (grant: Grant): boolean => project === undefined || (grant.project ?? project) === project
   if (privilege !== undefined || grants.some((grant) => counts(grant) && readsValues(grant))) return
-  const text = `${describeHolder(identity)} has no role that reads values${project === undefined ? '' : ` in project ${project}`}`
+  const text = `${describeHolder(identity)} has no role that can read values${project === undefined ? '' : ` in project ${project}`}`
   const hint = `ask the operator of ${hub.name} for the read or edit role; \`plenum whoami\` shows your roles`
-  // Vault's administrator may have given access with other policies.
+  // Only warn if the login has no Plenum roles, because a Vault administrator may have granted access through other
+  // policies.
   if (grants.length === 0) return warn(observer, text, hint)
   throw new CommandError('entry-denied', text, { hint })
 }
@@ -120,11 +134,15 @@ async function teamOf(open: OpenHub, { project, signal }: RunOptions): Promise<s
   if (only !== undefined && others.length === 0) return only
   throw wrongCall(
     'missing --project: each team of this hub reads only its own entries',
-    `projects: ${names.join(', ')}`,
+    `available projects: ${names.join(', ')}`,
   )
 }
 
-/** Empty without a person's login, and for one that is not limited to its roles. @throws {CommandError | VaultError} */
+/**
+ * Returns the roles of the logged-in user. The list is empty if no user is logged in, or if the login is privileged and
+ * so not limited to its roles.
+ * @throws {CommandError | VaultError}
+ */
 async function ownGrants(hub: OpenHub, signal: AbortSignal): Promise<readonly Grant[]> {
   if (usesEmbedded(hub)) return []
   const endpoint = await endpointOf(hub)
@@ -135,20 +153,24 @@ async function ownGrants(hub: OpenHub, signal: AbortSignal): Promise<readonly Gr
     )
     return privilege === undefined ? grants : []
   } catch (error) {
-    // The credentials of Airflow's roles are enough to run.
+    // A missing login is not an error, because the command can run with the credentials of Airflow's roles.
     if (error instanceof CommandError && error.code === 'token-missing') return []
     throw error
   }
 }
 
-/** Undefined unless the program is run by a Python that has Airflow. @throws {CommandError} */
+/**
+ * Returns the Airflow installation of the Python interpreter that runs `program`, or undefined if there is none. Fails
+ * if Airflow is installed without the provider.
+ * @throws {CommandError}
+ */
 async function checkAirflow(
   { hub, env }: OpenHub,
   program: string,
   signal: AbortSignal,
 ): Promise<InstalledAirflow | undefined> {
   if (program === 'airflow' && findProgram(program, env.all()) === undefined)
-    throw new CommandError('exec-not-found', 'there is no program "airflow"', {
+    throw new CommandError('exec-not-found', 'command "airflow" not found', {
       hint: `activate the virtualenv that has Airflow, or install it:  pip install 'apache-airflow==${hub.airflow.version}.*' ${PROVIDER_PACKAGE}`,
     })
   const python = pythonOf(program, env.all())
@@ -156,8 +178,8 @@ async function checkAirflow(
   if (python === undefined || found?.airflow === undefined) return undefined
   const { airflow: version, provider } = found
   if (provider !== undefined) return found
-  const text = `Airflow ${visible(version)} in ${visible(python)} lacks the provider that reads from Vault`
-  // Naming Airflow's version keeps the installer from upgrading it.
+  const text = `Airflow ${visible(version)} in ${visible(python)} is missing the HashiCorp provider, which it needs to read from Vault`
+  // Pinning Airflow's version stops the installer from upgrading it.
   const packages = `${shellQuote(`apache-airflow==${version}`)} ${PROVIDER_PACKAGE}`
   const hint = `install it:  ${shellQuote(python)} -m pip install ${packages}\nor with uv:  uv pip install --python ${shellQuote(python)} ${packages}`
   throw new CommandError('airflow-provider-missing', text, { hint })

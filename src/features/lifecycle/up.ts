@@ -1,6 +1,6 @@
 /**
- * The work of `plenum up`: starts the embedded server in this process if the environment has one, and makes the hub
- * ready on its Vault.
+ * Implements `plenum up`: starts the embedded server in this process if the environment uses it, and prepares the hub
+ * in its Vault.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import type { ResolvedEntry } from '../../hub/index.ts'
@@ -22,15 +22,16 @@ import { isTemporary } from '../../core/runtime/temporary-server.ts'
 import { inTurn } from '../../core/runtime/turn.ts'
 import { withClient } from '../../vault/with-client.ts'
 
-/** Where a hub is brought up. */
+/** The Vault that `plenum up` will use. */
 export type UpPlace =
-  /** On a Vault that runs already. `running` is set if that is the embedded server of another process. */
+  /** A Vault that is already running. `running` is set if it is an embedded server in another process. */
   | { readonly kind: 'there'; readonly endpoint: Endpoint; readonly running: RunningServer | undefined }
-  /** On an embedded server that has to be started, at this port. */
+  /** An embedded server that must be started on this port. */
   | { readonly kind: 'here'; readonly port: number }
 
 /**
- * Finds out where to bring the hub up, and starts nothing. `port` is for the embedded server. Default: see `core/runtime/ports.ts`.
+ * Determines which Vault `plenum up` will use, without starting anything. `port` applies to the embedded server; see
+ * `core/runtime/ports.ts` for its default.
  */
 export async function placeToBringUp(
   hub: OpenHub,
@@ -47,8 +48,8 @@ export async function placeToBringUp(
   if (running !== undefined && isTemporary(hub))
     throw new CommandError(
       'store-locked',
-      `the embedded server was started for one command (process ${running.pid}), and stops when that ends`,
-      { hint: `let that command end, then run \`${callFor('up', hub)}\` again` },
+      `the embedded server was started temporarily by another command (process ${running.pid}) and will stop when that command exits`,
+      { hint: `wait for that command to exit, then run \`${callFor('up', hub)}\` again` },
     )
   forgetStarter(hub, 'run')
   if (running !== undefined) rememberStore(hub, running.storeId, observer)
@@ -58,14 +59,14 @@ export async function placeToBringUp(
   if (listen !== undefined && !listen.startsWith('127.'))
     warn(
       observer,
-      `the server also listens on ${listen}: everybody who reaches that address can connect, not only your containers`,
-      'it has TLS and asks for credentials; keep the port closed to other machines in your firewall',
+      `the server also listens on ${listen}: anyone who can reach that address can connect, not only your containers`,
+      'block the port for other machines in your firewall, even though the server uses TLS and requires credentials',
     )
   else if (listen !== undefined && hub.target.listen === undefined && process.platform === 'linux')
     warn(
       observer,
-      `Docker's bridge was not found, so the server listens for containers on ${listen}, which only Docker Desktop reaches`,
-      'start Docker and then the server again, or set `listen` in plenum.yaml to an address that containers reach',
+      `Docker's bridge was not found, so the server listens for containers on ${listen}, which only Docker Desktop can reach`,
+      'start Docker and restart the server, or set `listen` in plenum.yaml to an address that containers can reach',
     )
   return { kind: 'here', port: settled }
 }
@@ -75,7 +76,11 @@ export interface UpOptions extends OperationOptions {
   readonly atOnce?: boolean | undefined
 }
 
-/** Undefined if the plan was not approved. The embedded server needs no approval. @throws {CommandError | VaultError} */
+/**
+ * Prepares the hub on a Vault that is already running. Returns undefined if the plan was not approved. The embedded
+ * server needs no approval.
+ * @throws {CommandError | VaultError}
+ */
 export async function bringUpThere(
   hub: OpenHub,
   endpoint: Endpoint,
@@ -89,38 +94,39 @@ export async function bringUpThere(
 
 export interface StartedHub {
   readonly report: UpReport
-  /** Opens the audit log again, after log rotation has moved the file. */
+  /** Reopens the audit log after log rotation has moved the file. */
   reopenAudit(): void
-  /** Stops the server. The data stays. */
+  /** Stops the server without deleting its data. */
   close(): Promise<void>
 }
 
 /**
- * Starts the server, which runs until `close` is called. The plan is carried out without a question, because nobody
- * else uses this server yet.
+ * Starts the embedded server, which runs until `close` is called. The plan is executed without confirmation, because no
+ * one else is using the server yet.
  */
 export async function bringUpHere(
   hub: OpenHub,
   port: number,
   { overwrite = false, atOnce, observer, signal }: UpOptions,
 ): Promise<StartedHub> {
-  // Done before anything is started, to find references that lead nowhere.
+  // Resolve references first, so that a broken reference fails before anything is started.
   const resolved: readonly ResolvedEntry[] = resolveIncluded(hub)
-  // Imported here, because a process that only starts a detached one needs neither the server nor its store.
+  // Imported lazily, because a process that only launches a detached server needs neither the server code nor the store
+  // code.
   const { startEmbedded } = await import('../../core/runtime/embedded.ts')
-  // The port for containers follows from the server's own, so that one has to be known.
+  // The port for containers is derived from the server's port, so the server's port must be determined first.
   const own = hub.target.containers === true ? await portFor(hub, port) : port
   const listen = await containerAddress(hub.target, own)
-  // Before the turn creates folders in place of a store that has vanished.
+  // Check for a missing store now, because `inTurn` would create empty folders in its place.
   if (findMissingStore(hub)?.isError === true) checkStore(hub, observer)
-  // `plenum ui` may have the store open, and gives it up for a command that waits.
+  // `plenum ui` may have the store open. It releases the store when another command is waiting for it.
   const embedded = await inTurn(hub, { observer, signal }, () => startEmbedded(hub, own, observer, listen))
   try {
     const { endpoint } = embedded
     const report = await embedded.asRoot((client) =>
       makeReady(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve: async () => true }),
     )
-    if (report === undefined) throw new Error('a plan that nobody is asked about was not approved')
+    if (report === undefined) throw new Error('an auto-approved plan was unexpectedly rejected')
     return { report, reopenAudit: () => embedded.reopenAudit(), close: () => embedded.close() }
   } catch (error) {
     await embedded.close()

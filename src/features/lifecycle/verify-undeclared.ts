@@ -1,6 +1,6 @@
 /**
- * Verifies the entries that were created in the web UI and are not declared yet, as if they were. It only warns, because
- * somebody who cannot edit the repository must not be able to fail its pipeline.
+ * Verifies entries that were created in the web UI and are not yet declared in plenum.yaml. Problems are only warnings,
+ * because a user who cannot edit the repository must not be able to fail its pipeline.
  */
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
@@ -16,7 +16,10 @@ import { accessOf, type DeclaredEntry } from '../../hub/index.ts'
 import { DECLARE_HINT, NOT_DECLARED } from '../../hub/external.ts'
 import { VaultError } from '../../vault/index.ts'
 
-/** Returns a line for the totals, if there are such entries. Finding them takes a login that may list their folders. */
+/**
+ * Verifies the undeclared entries and returns a summary line, or undefined if there are none. Finding them requires a
+ * login that can list their folders.
+ */
 export async function verifyUndeclared(
   hub: OpenHub,
   { project, observer, signal }: OperationOptions & { readonly project?: string | undefined },
@@ -67,7 +70,7 @@ async function problemsWhenDeclared(
   const access = accessOf(open.hub, open.target)
   const hub = { ...open, hub: { ...open.hub, entries } }
   const report = await verifyWithCredentials(hub, { ...options, access, observer: silent })
-  // The roles themselves have been judged with the declared entries.
+  // Ignore the other isolation findings, because the roles were already checked together with the declared entries.
   const isolation = report.isolation.filter(({ expected }) => expected === 'found' || expected === 'login')
   return problemsOf({ ...report, isolation }).map(({ kind, name, text }) => `${kind} ${name}: ${text}`)
 }

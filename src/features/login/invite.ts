@@ -1,8 +1,8 @@
 /**
- * Turns the link of `plenum people add` into a password and a session.
+ * Redeems an invite link from `plenum people add`: sets the user's password and creates a session.
  *
- * Invariant: the link's own address is never contacted. Only its token is used, at the Vault of the chosen environment.
- * The link works once, so it is redeemed only when an acceptable password is at hand.
+ * Invariant: the address in the link is never contacted. Only the link's token is used, and only with the selected
+ * environment's Vault. The link is single-use, so it is redeemed only after the user has entered a valid password.
  */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -17,12 +17,13 @@ import { withClient } from '../../vault/with-client.ts'
 import { lookupWrapped, unwrapData } from '../../vault/wrapping.ts'
 import { loginName } from '../../core/people/person.ts'
 
-/** Returns the link's token. No error quotes the link. @throws {CommandError} */
+/** Returns the token in an invite link. Error messages never include the link. @throws {CommandError} */
 export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<string> {
   const [, environment, token] = /\/ui\/([^/\s]+)\/welcome#wrap=([\w.-]+)$/.exec(link.reveal().trim()) ?? []
   if (environment === undefined || token === undefined)
-    throw wrongCall('this is not an invite link', 'paste the whole link, which ends with /welcome#wrap=…')
-  // Somebody else's embedded server may be declared here under another name.
+    throw wrongCall('not a valid invite link', 'paste the whole link, which ends with /welcome#wrap=…')
+  // Reject only a mismatch with a remote environment: another user's embedded server may have a different environment
+  // name in this plenum.yaml.
   if (environment !== hub.environment && hub.hub.environments.get(environment)?.kind === 'remote')
     throw wrongCall(
       `this invite is for environment ${environment}, not ${hub.environment}`,
@@ -31,7 +32,11 @@ export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<st
   return sensitive(token)
 }
 
-/** `newPassword` is called once Vault has confirmed that the link still works. @throws {CommandError | VaultError} */
+/**
+ * Redeems the invite and sets the user's password. `newPassword` is called only after Vault has confirmed that the link
+ * is still valid.
+ * @throws {CommandError | VaultError}
+ */
 export async function acceptInvite(
   at: LoginTarget,
   invite: Sensitive<string>,
@@ -40,17 +45,21 @@ export async function acceptInvite(
   const { hub, endpoint, signal } = at
   const unusable = (cause: unknown): never => {
     if (!(cause instanceof VaultError && (cause.status === 400 || cause.status === 403))) throw cause
-    throw new CommandError('invite-unusable', `this invite has expired, was used, or is not from ${endpoint.address}`, {
-      hint: 'if you have set your password, run `plenum login`. Otherwise ask the operator for a new link (`plenum people link NAME`), and tell them that this one did not work',
-      cause,
-    })
+    throw new CommandError(
+      'invite-unusable',
+      `this invite has expired, has already been used, or was not issued by ${endpoint.address}`,
+      {
+        hint: 'if you have already set your password, run `plenum login`. Otherwise, tell the operator that this link did not work and ask for a new one (`plenum people link NAME`)',
+        cause,
+      },
+    )
   }
   await withClient(openClient(endpoint, noToken), (client) => lookupWrapped(client, invite, signal)).catch(unusable)
   const password = await newPassword()
   checkNewPassword(password)
   signal.throwIfAborted()
 
-  // Nothing below takes the signal: stopping halfway would use up the link and set no password.
+  // The steps below ignore the abort signal, because stopping halfway would use up the link without setting a password.
   const data = await withClient(openClient(endpoint, staticToken(invite)), unwrapData).catch(unusable)
   const user = { mount: peopleMount(hub.hub), name: loginName(data.at('username').string()) }
   const newLink = `ask the operator for a new link (\`plenum people link ${user.name}\`)`
@@ -58,7 +67,7 @@ export async function acceptInvite(
     const login = await tryPassword(at, user, sensitive(data.at('password').string()))
     if (typeof login === 'string')
       throw new CommandError('invite-unusable', `hub ${hub.hub.name} does not accept this invite for ${user.name}`, {
-        hint: `a newer link replaced it, it is for another hub, or the name is locked for 15 minutes; use the newest link, or ${newLink}`,
+        hint: `the link was replaced by a newer one, the link is for another hub, or the user is locked out for 15 minutes. Use the newest link, or ${newLink}`,
       })
     await withClient(openClient(endpoint, staticToken(login.token)), (client) => setOwnPassword(client, user, password))
     return sessionOf({ kind: 'password', ...user }, login)

@@ -1,8 +1,8 @@
 /**
- * Logs a person in to an environment and out again.
+ * Logs a user in to and out of an environment.
  *
- * Invariant: a password, token or invite goes only to the environment's own address, or for an embedded environment to
- * VAULT_ADDR. A login that fails leaves the previous session as it is.
+ * Invariant: a password, token or invite is sent only to the environment's own address, or to VAULT_ADDR for an
+ * embedded environment. A failed login leaves the previous session unchanged.
  */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -26,7 +26,7 @@ import { lookupSelf, noToken, sealStatus, staticToken, type TokenInfo, VaultErro
 import { withClient } from '../../vault/with-client.ts'
 
 export interface LoginOptions extends OperationOptions {
-  /** Gets a token. `previous` is how the user last logged in to this Vault. */
+  /** Obtains a token. `previous` is the method that the user last used to log in to this Vault. */
   readonly authenticate: (at: LoginTarget, previous: LoginMethod | undefined) => Promise<SavedSession>
   /** The caller prints the token, so the next login must not revoke it. */
   readonly isPrinted?: boolean | undefined
@@ -44,7 +44,7 @@ export async function logIn(hub: OpenHub, options: LoginOptions): Promise<Logged
   const at = { hub, endpoint: await loginEndpoint(hub), signal }
   const { address } = at.endpoint
   if (address.startsWith('http:') && !isLoopback(address))
-    warn(observer, `${address} has no TLS, so your password or token crosses the network in plaintext`)
+    warn(observer, `${address} does not use TLS, so your password or token is sent in plaintext`)
   await requireReachable(at)
   const stored = readOrDamaged(hub, at.endpoint)
   const previous = stored === 'damaged' ? undefined : stored
@@ -65,11 +65,17 @@ export async function tokenSession(at: LoginTarget, token: Sensitive<string>): P
 }
 
 export type LoggedOut =
-  /** `forgotten`: the user gave the token, so it stays valid. */
+  /**
+   * `forgotten` means that the token was only removed from this machine. It remains valid, because the user provided
+   * it.
+   */
   | { readonly outcome: 'no-session' | 'revoked' | 'forgotten' }
   | { readonly outcome: 'not-revoked'; readonly reason: string }
 
-/** The session is removed from this machine even if it cannot be revoked. @throws {CommandError} */
+/**
+ * Revokes the saved session. The session is removed from this machine even if it cannot be revoked.
+ * @throws {CommandError}
+ */
 export async function logOut(hub: OpenHub, { signal }: OperationOptions): Promise<LoggedOut> {
   const endpoint = await endpointOf(hub).catch((error: unknown) => {
     if (isNotRunning(error)) return undefined
@@ -99,18 +105,18 @@ async function loginEndpoint(hub: OpenHub): Promise<Endpoint> {
     if (!isNotRunning(cause)) throw cause
     throw new CommandError(
       'embedded-not-running',
-      `environment ${environment} uses an embedded server, and none is running from this folder`,
+      `environment ${environment} uses an embedded server, but no server is running for this folder`,
       {
-        hint: `to log in to somebody else's, set VAULT_ADDR to the address that they gave you\na server of your own needs no login: \`plenum up\` starts it`,
+        hint: `to log in to another user's server, set VAULT_ADDR to the address that they gave you\nto use your own server, run \`plenum up\`; it needs no login`,
         cause,
       },
     )
   })
-  // A VAULT_ADDR that was left in the shell must not get the password.
+  // Never send the password to a stale VAULT_ADDR left over in the shell.
   if (target.kind === 'remote' && !isDeclared(hub, endpoint))
     throw wrongCall(
-      `VAULT_ADDR is not an address of environment ${environment}`,
-      'nothing was sent there; unset VAULT_ADDR, or name that address in plenum.yaml',
+      `VAULT_ADDR does not match an address of environment ${environment}`,
+      'unset VAULT_ADDR, or add that address to plenum.yaml; nothing was sent to it',
     )
   await refuseOtherEnvironment(hub, endpoint)
   return endpoint
@@ -134,21 +140,21 @@ function isOnlyOurs({ method, isPrinted }: SavedSession): boolean {
   return method !== undefined && method.kind !== 'token' && isPrinted !== true
 }
 
-/** Returns why it failed. */
+/** Revokes the session's token. Returns the reason if that fails, or undefined on success. */
 async function tryRevoke(at: LoginTarget, { token }: SavedSession): Promise<string | undefined> {
   try {
     const isOver = (await revokeToken(at, token)) || (await lookUp(at, token)) === 'hidden'
-    return isOver ? undefined : 'its policies do not allow that'
+    return isOver ? undefined : "the token's policies do not allow it to revoke itself"
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
     return error.message
   }
 }
 
-/** Nobody should type a password only to learn that Vault is unavailable. */
+/** Checks that Vault is reachable before the user is prompted for a password. */
 async function requireReachable({ endpoint, signal }: LoginTarget): Promise<void> {
   await withClient(openClient(endpoint, noToken), (client) => sealStatus(client, signal)).catch((error: unknown) => {
-    // A proxy or a namespace may hide this path. Any response shows that the server is there.
+    // A proxy or a namespace may hide this path, so any HTTP response counts as reachable.
     if (!(error instanceof VaultError) || ['vault-unreachable', 'vault-timeout', 'vault-tls'].includes(error.code))
       throw error
   })
@@ -158,7 +164,7 @@ async function requireValid(at: LoginTarget, token: Sensitive<string>): Promise<
   const info = await lookUp(at, token)
   if (info !== 'hidden') return info
   throw new CommandError('login-refused', `Vault at ${at.endpoint.address} does not accept this token`, {
-    hint: 'it may be mistyped, expired or revoked, or lack the `default` policy',
+    hint: 'the token may be mistyped, expired or revoked, or it may lack the `default` policy',
   })
 }
 

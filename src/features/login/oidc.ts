@@ -1,7 +1,9 @@
 /**
- * Logs in through a browser: Vault names the provider's page, and the provider redirects to a listener on loopback.
+ * Logs in through a browser. Vault returns the provider's login URL, and the provider redirects to a listener on
+ * loopback.
  *
- * Invariant: only a redirect with this login's `state` counts, and Vault accepts its code only with this process's nonce.
+ * Invariant: only a redirect with this login's `state` is accepted, and Vault accepts the code only with this process's
+ * nonce.
  */
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
@@ -15,12 +17,15 @@ import { noToken, VaultError } from '../../vault/index.ts'
 import { CLI_CALLBACK, finishOidcLogin, startOidcLogin } from '../../vault/oidc.ts'
 import { withClient } from '../../vault/with-client.ts'
 
-/** Vault forgets a login that is under way after ten minutes. */
+/** How long to wait for the browser. Vault itself discards a pending login after ten minutes. */
 const TIMEOUT_MINUTES = 5
 
 const CALLBACK = new URL(CLI_CALLBACK)
 
-/** `open` shows the provider's page to the person. @throws {CommandError | VaultError} */
+/**
+ * Logs in with OIDC. `open` is called to show the provider's login page to the user.
+ * @throws {CommandError | VaultError}
+ */
 export function oidcSession(
   at: LoginTarget,
   method: Extract<LoginMethod, { kind: 'oidc' }>,
@@ -32,23 +37,28 @@ export function oidcSession(
     const url = await startOidcLogin(client, request, signal).catch((cause: unknown) => {
       if (!(cause instanceof VaultError && [400, 403, 404].includes(cause.status ?? 0))) throw cause
       if (cause.status === 400 && /\brole\b/.test(cause.errors.join())) return ''
-      throw new CommandError('login-refused', `${hub.environment} has no OIDC login at auth/${method.mount}`, {
-        hint: 'name the method with --mount, or log in with --user NAME; the embedded server has no OIDC',
-        cause,
-      })
+      throw new CommandError(
+        'login-refused',
+        `environment ${hub.environment} has no OIDC auth method at auth/${method.mount}`,
+        {
+          hint: 'specify the auth method with --mount, or log in with --user NAME; the embedded server does not support OIDC',
+          cause,
+        },
+      )
     })
-    // The browser's opener would also run other schemes.
+    // Accept only http(s) URLs, because the program that opens the browser would also launch other URL schemes.
     const state = /^https?:\/\//.test(url) ? URL.parse(url)?.searchParams.get('state') : undefined
     if (typeof state !== 'string')
       throw new CommandError('login-refused', `Vault has no OIDC role ${method.role} that allows ${CLI_CALLBACK}`, {
-        hint: '`plenum people add GROUP --group` creates it; --oidc-role names another. If it exists, Vault may be unable to reach the provider',
+        hint: 'create the role with `plenum people add GROUP --group`, or select another role with --oidc-role. If the role exists, Vault may be unable to reach the identity provider',
       })
     const answer = await receiveRedirect(state, signal, () => open(url))
     const code = answer.get('code')
-    if (code === null) throw notAdmitted(`your provider refused the login (${answer.get('error') ?? 'no code'})`)
+    if (code === null)
+      throw notAdmitted(`your identity provider rejected the login (${answer.get('error') ?? 'no code'})`)
     const login = await finishOidcLogin(client, request, state, sensitive(code)).catch((cause: unknown) => {
       if (!(cause instanceof VaultError && (cause.status === 400 || cause.status === 403))) throw cause
-      throw notAdmitted(`Vault refused the login: ${cause.errors.join('; ')}`)
+      throw notAdmitted(`Vault rejected the login: ${cause.errors.join('; ')}`)
     })
     return sessionOf(method, login)
   })
@@ -61,8 +71,8 @@ async function receiveRedirect(
 ): Promise<URLSearchParams> {
   const server = createServer()
   await once(server.listen(Number(CALLBACK.port), '127.0.0.1'), 'listening').catch((cause: unknown) => {
-    throw new CommandError('login-refused', `cannot listen on port ${CALLBACK.port} for the browser`, {
-      hint: 'another login may be waiting there: finish or stop it',
+    throw new CommandError('login-refused', `cannot listen on port ${CALLBACK.port} for the browser redirect`, {
+      hint: 'another login may be using the port: finish or cancel that login',
       cause,
     })
   })
@@ -76,14 +86,15 @@ async function receiveRedirect(
         if (isOurs) response.once('close', () => resolve(searchParams))
         response.end(isOurs ? 'You can close this tab and return to the terminal.\n' : 'Not found\n')
       })
-      const late = new CommandError('login-refused', `the login was not finished within ${TIMEOUT_MINUTES} minutes`, {
-        hint: `run it again. If the browser is on another machine, forward the port: ssh -L ${CALLBACK.port}:127.0.0.1:${CALLBACK.port}`,
+      const late = new CommandError('login-refused', `the login was not completed within ${TIMEOUT_MINUTES} minutes`, {
+        hint: `try again. If the browser is on another machine, forward the port: ssh -L ${CALLBACK.port}:127.0.0.1:${CALLBACK.port}`,
       })
       timer = setTimeout(reject, TIMEOUT_MINUTES * 60_000, late)
       signal.throwIfAborted()
       signal.addEventListener('abort', () => reject(signal.reason))
     })
-    // A browser with a session can be back before its opener ends. What `open` prints belongs before the result.
+    // If the user is already signed in, the redirect can arrive before `open` returns. Wait for both, so that the
+    // output of `open` appears before the result.
     const [answer] = await Promise.all([redirect, signal.aborted || open()])
     return answer
   } finally {

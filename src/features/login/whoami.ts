@@ -1,4 +1,4 @@
-/** Asks Vault who the login is that commands use in an environment. */
+/** Queries Vault for the identity behind the login that commands use in an environment. */
 import { CommandError } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { connect, loginSource } from '../../core/runtime/connect.ts'
@@ -19,7 +19,7 @@ export async function whoAmI(hub: OpenHub, signal: AbortSignal): Promise<Identit
     'login-expired',
     `Vault at ${endpoint.address} does not accept the login from ${SOURCES[source]}`,
     {
-      hint: `it may have expired or been revoked: ${source === 'VAULT_TOKEN' ? 'unset VAULT_TOKEN and ' : ''}run \`plenum login\``,
+      hint: `the login may have expired or been revoked: ${source === 'VAULT_TOKEN' ? 'unset VAULT_TOKEN and ' : ''}run \`plenum login\``,
     },
   )
 }

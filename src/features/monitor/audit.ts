@@ -1,4 +1,4 @@
-/** Follows the audit logs through their rotations. Logs that cannot show every look-up make the check fail. */
+/** Follows the audit logs across log rotations. The check fails if the logs may be missing some lookups. */
 import { statSync } from 'node:fs'
 import {
   type AuditPosition,
@@ -21,7 +21,10 @@ import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 interface Following {
   readonly auditLog: readonly string[] | undefined
   readonly windowMs: number
-  /** The monitor makes requests itself, so a log that is silent for longer is not being written. */
+  /**
+   * The longest expected time between records. The monitor sends its own requests, so a longer silence means that the
+   * log is not being written.
+   */
   readonly silenceMs: number
 }
 
@@ -44,11 +47,11 @@ export function auditCheck({
       ...log,
       files: log.files.filter((file) => file === log.name || statSync(file).mtimeMs >= since),
     }))
-    const judge = lookupJudge(hub.hub, accessOf(hub.hub, hub.target))
-    // A pass that fails is made again, so it must not count.
+    const classify = lookupJudge(hub.hub, accessOf(hub.hub, hub.target))
+    // Count into a separate tally, because a failed pass is retried and its records must not be counted twice.
     const pass = new Tally(windowMs)
     const count = (record: AuditRecord): void => {
-      for (const one of judge(record)) pass.add(one, record.time)
+      for (const one of classify(record)) pass.add(one, record.time)
     }
     const hasStandbyLogs = !writers.isActiveOnly && logs.length > 1
     let last: number | undefined
@@ -71,13 +74,15 @@ export function auditCheck({
     tally.absorb(pass)
     from = Object.fromEntries(readings.flatMap(({ position }) => Object.entries(position)))
     newest = last ?? newest
-    // A missing rotated file is no loss here: it has no date, and is most likely older than the window.
+    // Do not report missing rotated files: their dates are unknown, and they are most likely older than the window.
     if (damaged.length > 0) damage = { at: now, gaps: lossesOf([], damaged) }
     const gaps = damage.at >= since ? [...damage.gaps] : []
     if (writers.isActiveOnly) gaps.push(...timeline.gaps(writers, since).map(({ text }) => text))
     if (!writers.isActiveOnly && writers.missing > 0)
-      gaps.push(`there are audit logs of ${logs.length} of ${writers.nodes} nodes: name them with --audit-log`)
-    else if (newest < now - silenceMs) gaps.push("the audit logs lack the monitor's own recent requests")
+      gaps.push(
+        `audit logs are available for only ${logs.length} of ${writers.nodes} nodes: specify every node's log with --audit-log`,
+      )
+    else if (newest < now - silenceMs) gaps.push("the audit logs do not contain the monitor's own recent requests")
     return { samples: tally.samples(now), gaps }
   }
 }

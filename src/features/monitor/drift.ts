@@ -12,14 +12,14 @@ import { readSecretVersions } from '../../vault/index.ts'
 import { byProject, unseen } from './inside.ts'
 import type { Checked } from './model/metrics.ts'
 
-/** The declared entries, judged by their versions. No value is read. */
+/** The state of the declared entries, determined from their version metadata without reading any values. */
 export interface EntryStates {
   readonly missing: readonly Entry[]
-  /** Plenum did not write the newest version. */
+  /** Entries whose latest version was not written by Plenum. */
   readonly changed: readonly Entry[]
-  /** `delete_version_after` will delete these. */
+  /** Entries that Vault will delete because of `delete_version_after`. */
   readonly expiring: readonly (Entry & { readonly expiresAt: number })[]
-  /** The login may not see these. */
+  /** Entries that the login is not allowed to see. */
   readonly hidden: readonly Entry[]
 }
 
@@ -33,7 +33,7 @@ export async function readEntryStates({ hub, client, mount, signal }: Session): 
     return copy === undefined ? [] : [copy]
   })
   const entries = read.flat()
-  // Plenum also writes the copies of an external entry.
+  // Include the copies of external entries, because Plenum writes those too.
   const own = entries.filter(
     ({ path, declared, stored }) => (declared?.external === false || declared?.path !== path) && isLive(stored),
   )
@@ -48,7 +48,7 @@ export async function readEntryStates({ hub, client, mount, signal }: Session): 
   }
 }
 
-/** A plan of the mounts, policies and roles alone. It needs no values. */
+/** Plans only the mounts, policies and roles, which requires no entry values. */
 export function planSettings(session: Session): Promise<Plan> {
   const access = accessOf(session.hub, session.target)
   return compareWithVault(session, { ...session, access, resolved: [], overwrite: false, partial: true })

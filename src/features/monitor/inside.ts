@@ -1,4 +1,4 @@
-/** The checks that the monitor makes with its own login. They read metadata and Plenum's records, and no secret. */
+/** The monitor's checks that require a login. They read metadata and Plenum's records, but no secrets. */
 import { type Dated, isInFuture } from '../../core/backups/order.ts'
 import { readBackupStatus } from '../../core/backups/status.ts'
 import { findOutdatedSettings } from '../../core/credentials/outdated-settings.ts'
@@ -15,9 +15,9 @@ import { isRaft, nodesOf } from './outside.ts'
 
 export const secondsUntil = (time: number): number => Math.round((time - Date.now()) / 1000)
 
-export const unseen = (what: string): string => `this login may not see ${what}: run \`plenum monitor setup\``
+export const unseen = (what: string): string => `this login is not allowed to see ${what}: run \`plenum monitor setup\``
 
-/** One sample for each project, and one for what belongs to none. */
+/** Counts the findings by project. Returns one sample per project, plus one for findings that belong to no project. */
 export function byProject(
   metric: MetricName,
   { projects }: Hub,
@@ -30,11 +30,11 @@ export function byProject(
 }
 
 export interface CheckedCredentials extends Checked {
-  /** The roles whose secret IDs this login may not list. */
+  /** The roles whose secret IDs this login is not allowed to list. */
   readonly hidden: readonly string[]
   /** Whether Vault or this machine has any secret ID or certificate. */
   readonly hasAny: boolean
-  /** What is wrong with the files that Airflow and the services log in with, on this machine. */
+  /** Problems with the credential files on this machine that Airflow and the services use to log in. */
   readonly files: readonly { readonly text: string; readonly hint: string }[]
 }
 
@@ -49,7 +49,8 @@ export async function checkCredentials(session: Session): Promise<CheckedCredent
   }
   const ofRoles = named('secret-id').map(({ name, own }) => {
     const project = session.hub.projects.find((one) => one.name === own[0]?.owner)?.name ?? ''
-    // A pipeline may still have a replaced one. The timer and the operator take the new one at once.
+    // Count replaced secret IDs too, because a pipeline may still use one. The renewal timer and the operator switch to
+    // a new ID immediately.
     const here = own.filter(
       ({ place, state }) => place !== undefined || (state === 'replaced' && ![TIMER.renew, 'operator'].includes(name)),
     )
@@ -66,8 +67,9 @@ export async function checkCredentials(session: Session): Promise<CheckedCredent
     hasAny: credentials.some(({ kind }) => kind !== 'role'),
     samples: [...ofRoles.filter(({ value }) => value < Infinity), ...ofCertificates],
     gaps: [
-      ...hidden.map((role) => unseen(`the secret-ids of ${role}`)),
-      // The readers of another Vault may have their files on other machines.
+      ...hidden.map((role) => unseen(`the secret IDs of ${role}`)),
+      // Report file problems only for the embedded server. Clients of an external Vault may have their files on other
+      // machines.
       ...(session.endpoint.kind === 'embedded' ? files.map(({ text, hint }) => `${text}: ${hint}`) : []),
     ],
   }
@@ -84,7 +86,7 @@ function fileProblems(session: Session, credentials: readonly ListedCredential[]
     .filter((role) => !secretIds.some(({ name, place }) => name === role && place !== undefined))
   const text = `no credential files for ${abridged(absent, 3)} in this folder`
   return [
-    ...(absent.length === 0 ? [] : [{ text, hint: `\`${callFor('up', session)}\` writes them` }]),
+    ...(absent.length === 0 ? [] : [{ text, hint: `run \`${callFor('up', session)}\` to write them` }]),
     ...findOutdatedSettings(session, access),
   ]
 }
@@ -108,10 +110,10 @@ export async function checkBackup(session: Session): Promise<Checked> {
   }
 }
 
-/** A backup that is lost, or dated in the future, counts as none. */
+/** Returns a backup's age as a sample. A backup that is lost or dated in the future is treated as missing. */
 function backupAge(metric: MetricName, backup: Dated | undefined, lost: string | undefined): Sample {
   const isMisdated = backup !== undefined && isInFuture(backup, Date.now())
-  const why = lost ?? (isMisdated ? 'it is dated in the future, so its age is unknown' : undefined)
+  const why = lost ?? (isMisdated ? 'the backup is dated in the future, so its age is unknown' : undefined)
   if (why !== undefined) return sample(metric, Infinity, {}, [why])
   return sample(metric, -secondsUntil(backup?.takenAt ?? -Infinity))
 }
@@ -129,7 +131,7 @@ export async function checkReview({ client, hub }: Session): Promise<Checked> {
 export async function checkMembers(session: Session): Promise<Checked> {
   const { endpoint, client, signal } = session
   const nodes = await nodesOf(session, signal)
-  // Members belong to no namespace.
+  // Raft members cannot be listed from within a namespace.
   if (!isRaft(nodes) || endpoint.namespace !== undefined) return { samples: [] }
   const notes = memberProblems(nodes, await readRaftMembers(client, signal)).map(({ message }) => message)
   return { samples: [sample('plenum_cluster_problems', notes.length, { kind: 'members' }, notes)] }

@@ -1,9 +1,9 @@
 /**
- * Makes the checks, once or until it is stopped. They run in three rounds beside each other, so that a long verification
- * or a large log does not delay the news of a seal. Each round finds Vault and its credentials anew.
+ * Runs the monitor's checks, once or until stopped. The checks run in three concurrent loops, so that a slow
+ * verification or a large log does not delay a seal alert. Each round locates Vault and reads the credentials again.
  *
- * Invariant: a check that fails, hangs or has not run yet has `plenum_check_ok` 0. It keeps its last samples, so that an
- * outage resolves no alert.
+ * Invariant: a check that fails, hangs or has not run yet reports `plenum_check_ok` 0. Its previous samples are
+ * retained, so that an outage does not resolve any alert.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { type Firing, firingOf } from './model/alerts.ts'
@@ -23,16 +23,16 @@ import { checkVerify } from './verify.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 
-/** Times are milliseconds. */
+/** All durations are in milliseconds. */
 export interface MonitorOptions {
-  /** The pause between two looks at seals, sync and the audit logs. */
+  /** The interval between checks of seal status, sync and the audit logs. */
   readonly interval: number
-  /** The pause between two rounds of the other checks. */
+  /** The interval between rounds of the other checks. */
   readonly fullEvery: number
-  /** How long a failed look-up counts as recent. */
+  /** How long a failed lookup counts as recent. */
   readonly window: number
   readonly auditLog?: readonly string[] | undefined
-  /** Where `plenum sync` listens. Default: the hub has none. */
+  /** The URL where `plenum sync` listens. If omitted, sync is not checked. */
   readonly syncUrl?: string | undefined
   readonly skip?: readonly CheckName[] | undefined
   readonly signal: AbortSignal
@@ -54,7 +54,7 @@ export class Monitor {
   readonly #options: MonitorOptions
   readonly #staleMs: number
   readonly #audit: ReturnType<typeof auditCheck>
-  /** Has no skipped check. `at` is of the monotonic clock, and absent before the first result. */
+  /** The latest result of each enabled check. `at` is a monotonic timestamp, absent until the first result. */
   readonly #results: Map<CheckName, Checked & { readonly at?: number }>
 
   constructor(hub: OpenHub, options: MonitorOptions) {
@@ -64,17 +64,23 @@ export class Monitor {
     this.#staleMs = Math.max(interval, fullEvery) + MAX_ROUND_MS
     this.#audit = auditCheck({ auditLog, windowMs, silenceMs: this.#staleMs })
     const wanted = CHECKS.filter((name) => !skip.includes(name) && (name !== 'sync' || syncUrl !== undefined))
-    this.#results = new Map(wanted.map((name) => [name, { gaps: ['it has not run yet'] }]))
+    this.#results = new Map(wanted.map((name) => [name, { gaps: ['the check has not run yet'] }]))
   }
 
-  /** The logs come last, because they must show the requests of the other checks. */
+  /**
+   * Runs every check once and returns the firing alerts. The audit logs are checked last, because they must contain the
+   * other checks' requests.
+   */
   async once(): Promise<Firing[]> {
-    await Promise.all([this.#outside(), this.#inside()])
+    await Promise.all([this.#unauthenticatedChecks(), this.#authenticatedChecks()])
     await this.#logs()
     return firingOf(this.#samples())
   }
 
-  /** Resolves when the signal aborts. `onRound` is called once every check has run, and after each round from then on. */
+  /**
+   * Runs the checks until the signal aborts. `onRound` is called after each round, starting once every check has a
+   * result.
+   */
   async run(onRound: (firing: Firing[]) => void): Promise<void> {
     const { interval, fullEvery, signal } = this.#options
     const repeat = async (pause: number, round: () => Promise<void>): Promise<void> => {
@@ -88,36 +94,36 @@ export class Monitor {
       }
     }
     await Promise.all([
-      repeat(interval, () => this.#outside()),
-      repeat(fullEvery, () => this.#inside()),
+      repeat(interval, () => this.#unauthenticatedChecks()),
+      repeat(fullEvery, () => this.#authenticatedChecks()),
       repeat(interval, () => this.#logs()),
     ])
   }
 
-  /** Asks Vault nothing. */
+  /** Renders the latest results as Prometheus metrics, without contacting Vault. */
   metrics(): string {
     return metricsText({ hub: this.#hub.hub.name, environment: this.#hub.environment }, this.#samples())
   }
 
   #samples(): Sample[] {
     return [...this.#results].flatMap(([check, { samples = [], gaps = [], at = Infinity }]) => {
-      const notes = performance.now() - at > this.#staleMs ? ['it hangs'] : gaps
+      const notes = performance.now() - at > this.#staleMs ? ['the check is hanging'] : gaps
       return [sample('plenum_check_ok', notes.length === 0, { check }, notes), ...samples]
     })
   }
 
-  async #outside(): Promise<void> {
+  async #unauthenticatedChecks(): Promise<void> {
     const { signal, syncUrl } = this.#options
-    await this.#make('seal', () => checkSeal(this.#hub, signal))
-    if (syncUrl !== undefined) await this.#make('sync', () => checkSync(syncUrl))
+    await this.#runCheck('seal', () => checkSeal(this.#hub, signal))
+    if (syncUrl !== undefined) await this.#runCheck('sync', () => checkSync(syncUrl))
   }
 
   #logs(): Promise<void> {
-    return this.#make('audit', () => this.#audit(this.#hub, this.#options.signal))
+    return this.#runCheck('audit', () => this.#audit(this.#hub, this.#options.signal))
   }
 
-  async #inside(): Promise<void> {
-    await this.#make('hub', () => {
+  async #authenticatedChecks(): Promise<void> {
+    await this.#runCheck('hub', () => {
       this.#hub = reopenHub(this.#hub, 'unchecked')
       return { samples: [] }
     })
@@ -126,20 +132,20 @@ export class Monitor {
     try {
       const endpoint = await endpointOf(hub)
       await withClient(connect(hub, { as: 'monitor', endpoint }), async (client) => {
-        // A login that is refused is then tried once, and not once for each check.
+        // Test the login first, so that a rejected login is attempted once instead of once per check.
         await lookupSelf(client, signal)
         const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
-        for (const [name, check] of INSIDE) await this.#make(name, () => check(session))
+        for (const [name, check] of INSIDE) await this.#runCheck(name, () => check(session))
       })
     } catch (error) {
       for (const [name] of INSIDE) this.#fail(name, error)
     }
   }
 
-  async #make(name: CheckName, check: () => Checked | Promise<Checked>): Promise<void> {
+  async #runCheck(name: CheckName, check: () => Checked | Promise<Checked>): Promise<void> {
     if (!this.#results.has(name)) return
     try {
-      this.#keep(name, await check())
+      this.#saveResult(name, await check())
     } catch (error) {
       this.#fail(name, error)
     }
@@ -148,10 +154,10 @@ export class Monitor {
   #fail(name: CheckName, error: unknown): void {
     this.#options.signal.throwIfAborted()
     const gaps = describeFailure(error).problems.flatMap(({ message, hint }) => [message, hint ?? []].flat())
-    this.#keep(name, { gaps })
+    this.#saveResult(name, { gaps })
   }
 
-  #keep(name: CheckName, checked: Checked): void {
+  #saveResult(name: CheckName, checked: Checked): void {
     const before = this.#results.get(name)
     if (before !== undefined) this.#results.set(name, { ...before, gaps: [], ...checked, at: performance.now() })
   }

@@ -1,4 +1,4 @@
-/** The checks that need no login: the seal of each node, and the state of a running sync. */
+/** The monitor's checks that need no login: the seal status of each node, and the state of a running sync. */
 import type { Problem } from '../../base/findings/failure.ts'
 import { sample, type Checked } from './model/metrics.ts'
 import { findCluster, readNodeStates, type NodeState, problemsOfNodes } from '../cluster/index.ts'
@@ -8,7 +8,10 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { askSync } from '../sync/index.ts'
 
-/** Empty if the embedded server does not run, and VAULT_ADDR names no other. */
+/**
+ * Returns the state of each Vault node. The list is empty if the embedded server is not running and VAULT_ADDR is not
+ * set.
+ */
 export async function nodesOf(hub: OpenHub, signal: AbortSignal): Promise<NodeState[]> {
   if (hub.target.kind !== 'embedded') return readNodeStates(await findCluster(hub, { observer: silent, signal }))
   if (!hub.env.get('VAULT_ADDR') && (await findRunning(hub.run)) === undefined) return []
@@ -19,7 +22,7 @@ export async function nodesOf(hub: OpenHub, signal: AbortSignal): Promise<NodeSt
 export const isRaft = (nodes: readonly NodeState[]): boolean => nodes.some(({ seal }) => seal?.storageType === 'raft')
 
 export function judgeNodes(nodes: readonly NodeState[]): { problems: Problem[]; isServing: boolean } {
-  // A single server has no leader.
+  // A server without Raft has no leader, so a missing leader is not a problem.
   const problems = problemsOfNodes(nodes).filter(({ code }) => code !== 'cluster-leader' || isRaft(nodes))
   const isServing =
     nodes.some(({ seal }) => seal?.sealed === false) && problems.every(({ code }) => code !== 'cluster-leader')
@@ -29,7 +32,7 @@ export function judgeNodes(nodes: readonly NodeState[]): { problems: Problem[]; 
 export async function checkSeal(hub: OpenHub, signal: AbortSignal): Promise<Checked> {
   const nodes = await nodesOf(hub, signal)
   const { problems, isServing } = judgeNodes(nodes)
-  const notes = nodes.length === 0 ? ['the embedded server does not run'] : problems.map(({ message }) => message)
+  const notes = nodes.length === 0 ? ['the embedded server is not running'] : problems.map(({ message }) => message)
   return {
     samples: [
       sample('plenum_vault_serving', isServing, {}, notes),
@@ -41,12 +44,14 @@ export async function checkSeal(hub: OpenHub, signal: AbortSignal): Promise<Chec
 
 export async function checkSync(url: string): Promise<Checked> {
   const health = await askSync(url)
-  if (health === undefined) return { gaps: [`no plenum sync answers at ${url}`] }
+  if (health === undefined) return { gaps: [`no response from plenum sync at ${url}`] }
   const { lagSeconds, problems, status } = health
   return {
     samples: [
       sample('plenum_sync_age_seconds', lagSeconds ?? Infinity),
-      sample('plenum_sync_problems', problems + Number(status !== 'ok'), {}, ['`plenum sync --status` says more']),
+      sample('plenum_sync_problems', problems + Number(status !== 'ok'), {}, [
+        'run `plenum sync --status` for details',
+      ]),
     ],
   }
 }

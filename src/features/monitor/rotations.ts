@@ -1,4 +1,7 @@
-/** The check of rotations: what is overdue, stopped halfway, stale or untested. It reads no secret. */
+/**
+ * Checks for rotations that are overdue or stopped halfway, and for rotated entries that are stale or untested. Reads
+ * no secrets.
+ */
 import { nameOf, type Session } from '../../core/entries/find.ts'
 import { expiringFix, orphanFix, type Rotation, rotationsIn, staleFix, untestedFix } from '../rotate/index.ts'
 import { secondsUntil } from './inside.ts'
@@ -14,13 +17,15 @@ function samplesOf(session: Session, rotation: Rotation): Sample[] {
   const name = nameOf(session, rotation)
   const admin = session.hub.entries.find((one) => one.kind === kind && one.id === id)?.rotate?.admin
   const isReplacing = stage === 'set' || stage === 'test' || stage === 'write'
-  const goOn = [
-    lacks === 'rule' ? orphanFix(name) : `it is at the stage ${stage}: run \`plenum rotate ${name}\` to finish it`,
+  const resumeHint = [
+    lacks === 'rule'
+      ? orphanFix(name)
+      : `the rotation is at stage ${stage}: run \`plenum rotate ${name}\` to finish it`,
   ]
   return [
     ...(dueAt === null ? [] : [sample('plenum_rotation_left_seconds', secondsUntil(Date.parse(dueAt)), labels)]),
-    sample('plenum_rotation_stopped', isStopped && isReplacing, { ...labels, phase: 'replace' }, goOn),
-    sample('plenum_rotation_stopped', isStopped && !isReplacing, { ...labels, phase: 'retire' }, goOn),
+    sample('plenum_rotation_stopped', isStopped && isReplacing, { ...labels, phase: 'replace' }, resumeHint),
+    sample('plenum_rotation_stopped', isStopped && !isReplacing, { ...labels, phase: 'retire' }, resumeHint),
     // While a value is being replaced, the fix is to finish the rotation.
     sample('plenum_login_stale', login === 'stale' && !isReplacing, labels, [staleFix(name, { by, admin })]),
     sample('plenum_login_expiring', login === 'expiring', labels, [expiringFix(name)]),

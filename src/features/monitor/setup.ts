@@ -11,7 +11,11 @@ import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { monitorRole } from '../../core/credentials/timer-roles.ts'
 
-/** Needs an operator's token, and keeps a secret-id that works. @throws {CommandError | VaultError} */
+/**
+ * Creates the monitor's role and credentials. Requires an operator's token, and reuses an existing secret ID that still
+ * works.
+ * @throws {CommandError | VaultError}
+ */
 export function setUpMonitor(open: OpenHub, options: EntryOptions): Promise<{ role: string; folder: string }> {
   const role = monitorRole(open)
   return inSession(open, options, 'change', async (session) => ({
@@ -23,19 +27,19 @@ export function setUpMonitor(open: OpenHub, options: EntryOptions): Promise<{ ro
 export interface MonitoringFilesOptions extends Mail {
   /** Default: `monitoring/<environment>` in the hub's folder. */
   readonly out?: string | undefined
-  /** Where people read docs/alerts.md. */
+  /** The URL where users can read docs/alerts.md. */
   readonly runbook: string
-  /** Replace files that differ. Each is kept as `.old`. */
+  /** Replaces files that differ, saving each previous version as `.old`. */
   readonly force?: boolean | undefined
   readonly observer: Observer
 }
 
-/** Returns the paths. Asks Vault nothing. @throws {CommandError} */
+/** Writes the monitoring files and returns their paths. Does not contact Vault. @throws {CommandError} */
 export function writeMonitoringFiles({ hub, environment }: OpenHub, options: MonitoringFilesOptions): string[] {
   const { out = join(hub.folder, 'monitoring', environment), mailTo, smtp, runbook, force = false, observer } = options
   if (!isMailAddress(mailTo))
-    throw wrongCall('--mail-to needs one mail address', 'for example --mail-to ops@example.com')
-  if (!/^[\w.-]+:\d{1,5}$/.test(smtp)) throw wrongCall('--smtp needs HOST:PORT', 'for example mail.example.com:587')
+    throw wrongCall('--mail-to must be a single email address', 'for example --mail-to ops@example.com')
+  if (!/^[\w.-]+:\d{1,5}$/.test(smtp)) throw wrongCall('--smtp must be HOST:PORT', 'for example mail.example.com:587')
   const scope = { hub: hub.name, environment }
   const files = Object.entries({
     'rules.yml': rulesText(scope, runbook),
@@ -45,15 +49,19 @@ export function writeMonitoringFiles({ hub, environment }: OpenHub, options: Mon
   const differing = files.filter(({ text, old }) => old !== text)
   if (differing.length > 0 && !force)
     throw wrongCall(
-      `this would change ${differing.map(({ path }) => shown(path)).join(' and ')}`,
-      '--force does it, and keeps each file as .old',
+      `this command would overwrite ${differing.map(({ path }) => shown(path)).join(' and ')}`,
+      'pass --force to overwrite, saving each previous version as .old',
     )
   mkdirSync(out, { recursive: true })
-  // Somebody may have added the password of the mail server.
+  // Make the `.old` copies private, because a user may have added the mail server's password to a file.
   for (const { path, old } of differing) writePublicFile(`${path}.old`, old, 0o600)
   for (const { path, text } of files) writePublicFile(path, text)
   for (const { name, owner } of hub.projects)
     if (!isMailAddress(owner))
-      warn(observer, `the alerts of ${name} go to ${mailTo} alone`, 'give it a mail address as `owner`')
+      warn(
+        observer,
+        `alerts for project ${name} are sent only to ${mailTo}`,
+        "set the project's `owner` to an email address",
+      )
   return files.map(({ path }) => path)
 }

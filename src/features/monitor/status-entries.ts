@@ -1,4 +1,4 @@
-/** The sections `entries` and `drift` of `plenum status`. */
+/** The `entries` and `drift` sections of `plenum status`. */
 import { groupBy } from '../../base/collections/groups.ts'
 import { ProblemsError } from '../../base/findings/failure.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
@@ -23,17 +23,20 @@ import { type EntryStates, planSettings } from './drift.ts'
 import { note, notChecked, problem, section, type StatusFinding, type StatusSection } from './model/status.ts'
 import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
 
-const OVERWRITE = '`plenum plan` shows the difference, and `plenum apply --overwrite` undoes it'
+const OVERWRITE = 'run `plenum plan` to see the difference, or `plenum apply --overwrite` to undo it'
 
 const NONE_DECLARED = note('none declared')
 
-/** Every declared entry is missing. Only another Vault or a backup can have the values of external ones. */
+/**
+ * Returns the `entries` section when there is no store, so every declared entry is missing. The values of external
+ * entries can then exist only in another Vault or in a backup.
+ */
 export function entriesWithoutStore({ hub, environment }: OpenHub): StatusSection {
   if (hub.entries.length === 0) return section('entries', null, [NONE_DECLARED])
   const from = otherEnvironment(hub, environment)
   const sources = [
     ...(from === undefined ? [] : [`to copy values: \`plenum promote --from ${from} --to ${environment}\``]),
-    'to enter values: `plenum add`; from a backup: `plenum backup restore`',
+    'to enter values: `plenum add`; to restore a backup: `plenum backup restore`',
   ]
   const hint = [
     ...(hub.entries.some(({ external }) => !external) ? ['run `plenum up`'] : []),
@@ -66,31 +69,40 @@ export async function entriesSection(
     ...expiring.map(({ kind, id, expiresAt }) =>
       problem(
         `Vault will delete ${kind} ${id} on ${expiryDate(expiresAt)} (delete_version_after)`,
-        '`plenum plan` prints the commands that prevent it',
+        'run `plenum plan` to see the commands that prevent this',
       ),
     ),
     ...listed(own.map(addressOfEntry), 'not covered by your role', NOT_COVERED_HINT),
-    ...(foreign.length === 0 ? [] : [notChecked(`${entryCount(foreign)} that this login may not see`)]),
+    ...(foreign.length === 0 ? [] : [notChecked(`${entryCount(foreign)} hidden from this login`)]),
     ...undeclared,
   ])
 }
 
-/** For somebody who may not apply, and whose `.env` is not the one that counts: only the versions of entries. */
+/**
+ * Returns the `drift` section for a user who cannot apply and whose `.env` may differ from the operator's. Compares
+ * only entry versions.
+ */
 export function driftOfVersions({ changed }: EntryStates): StatusSection {
   return section('drift', null, [
-    ...versionFindings(changed, "the hub's operator resolves it with `plenum plan`"),
+    ...versionFindings(changed, "ask the hub's operator to review this with `plenum plan`"),
     notChecked("values, policies and roles, which need the operator's login"),
   ])
 }
 
-/** The values were not compared and may be as declared, so `hint` must not advise overwriting them. */
+/**
+ * Lists the entries whose latest version was not written by Plenum. Their values were not compared and may match
+ * plenum.yaml, so `hint` must not advise overwriting them.
+ */
 function versionFindings(changed: readonly Entry[], hint: string): StatusFinding[] {
   const addresses = (isApplied: boolean) =>
     changed.filter(({ stored }) => wasApplied(stored?.customMetadata ?? {}) === isApplied).map(addressOfEntry)
   return [...listed(addresses(true), 'changed in Vault', hint), ...listed(addresses(false), 'not applied', hint)]
 }
 
-/** Makes the plan of `plenum plan`. Without the values that plenum.yaml refers to, it judges entries as the monitor does. */
+/**
+ * Returns the `drift` section, using the same plan as `plenum plan`. If the values that plenum.yaml refers to are
+ * unavailable, it compares only entry versions, as the monitor does.
+ */
 export async function driftSection(
   session: Session,
   states: EntryStates,
@@ -115,11 +127,11 @@ export async function driftSection(
   const pending = await unlessDenied(() => readPending(session))
   const findings = [
     ...(pending === 'hidden'
-      ? [notChecked('pending revocations, which this login may not see')]
+      ? [notChecked('pending revocations (hidden from this login)')]
       : pending.map(pendingProblem).map(({ message, hint }) => problem(message, hint))),
     ...warnings,
     ...listed(present(plan.drifted), 'changed in Vault', OVERWRITE),
-    ...(hasValues ? [] : versionFindings(states.changed, '`plenum plan` shows whether the values differ')),
+    ...(hasValues ? [] : versionFindings(states.changed, 'run `plenum plan` to see whether the values differ')),
     ...(atStart.length === 0 ? [] : [note('policies and roles are updated when the server starts')]),
     ...listed(present(plan.changes.filter((one) => !atStart.includes(one))), 'not applied', 'run `plenum apply`'),
     ...[...blocked].flatMap(([hint, all]) =>
@@ -130,13 +142,16 @@ export async function driftSection(
       ),
     ),
     ...(hasValues ? [] : [notChecked(open)]),
-    ...(plan.hidden.length === 0 ? [] : [notChecked(`${abridged(plan.hidden, 2)}: this login may not see that`)]),
+    ...(plan.hidden.length === 0 ? [] : [notChecked(`${abridged(plan.hidden, 2)} (hidden from this login)`)]),
   ]
   const isEqual = findings.length === 0 && missing.size === 0
   return section('drift', isEqual ? 'none: Vault matches plenum.yaml' : findings.length === 0 ? 'none' : null, findings)
 }
 
-/** Returns what is not checked, and why, if a value is not available here. */
+/**
+ * Reopens the hub with its values resolved. If a value is unavailable on this machine, returns a message that explains
+ * why values are not checked.
+ */
 function withValues(hub: OpenHub): OpenHub | string {
   try {
     return reopenHub(hub, 'required')

@@ -1,6 +1,6 @@
 /**
- * `plenum status`: runs the monitor's checks once with the user's own login, and sorts the results into sections. It leaves
- * out the checks that log in as other roles or read audit logs, and changes nothing.
+ * `plenum status`: runs the monitor's checks once with the user's own login and groups the results into sections. It
+ * skips the checks that log in as other roles or read audit logs, and changes nothing.
  */
 import { describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { plural } from '../../base/text/plural.ts'
@@ -40,7 +40,7 @@ import { checkRotations } from './rotations.ts'
 import { driftOfVersions, driftSection, entriesSection, entriesWithoutStore } from './status-entries.ts'
 import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
 
-/** Why the later sections are not checked, by the section that failed. */
+/** The reason shown for skipping the remaining sections, keyed by the section that failed. */
 const AFTER_FAILURE = {
   server: 'Vault is unavailable',
   login: 'not logged in',
@@ -49,11 +49,11 @@ const AFTER_FAILURE = {
 const DENIED = "needs the operator's login"
 
 interface StatusOptions extends Pick<OperationOptions, 'signal'> {
-  /** Drift is judged without the values of entries, so the audit log has no read of a secret. Default false. */
+  /** Checks drift without reading entry values, so that no secret reads appear in the audit log. Default false. */
   readonly skipsValues?: boolean | undefined
 }
 
-/** Returns every section, in the order of `SECTIONS`. A check that fails is a problem in its section. */
+/** Returns every section, in the order of `SECTIONS`. A check that fails is reported as a problem in its section. */
 export async function readStatus(
   hub: OpenHub,
   { signal, skipsValues = false }: StatusOptions,
@@ -68,10 +68,10 @@ export async function readStatus(
     const missing = isStopped ? findMissingStore(hub) : undefined
     if (missing !== undefined) {
       done.set('server', section('server', null, [problem(missing.message, missing.hint)]))
-      return finish('there is no store')
+      return finish('the store is missing')
     }
     if (isStopped && !hasStore(hub.run.home) && !hub.stores.copies.includes(hub.environment)) {
-      const hint = '`plenum run -- COMMAND` or `plenum up` starts it'
+      const hint = 'start it with `plenum run -- COMMAND` or `plenum up`'
       done.set('server', section('server', null, [note('embedded, never started on this machine', hint)]))
       done.set('login', section('login', null, [note('none')]))
       done.set('entries', entriesWithoutStore(hub))
@@ -81,7 +81,8 @@ export async function readStatus(
     const server = serverSection(hub, nodes, problems)
     done.set('server', server)
     if (!isStopped && !isServing) return finish(AFTER_FAILURE.server)
-    // A stopped server needs no login, so a failure is one of its store. A visitor of the web UI always has one.
+    // A stopped server needs no login, so a failure is reported as a problem with its store. Web UI users always have a
+    // login.
     const hasLogin = !isStopped || hub.onlyToken !== undefined
     if (hasLogin) step = 'login'
     await withVault({
@@ -111,7 +112,10 @@ export async function readStatus(
   return finish(AFTER_FAILURE[step])
 }
 
-/** The sections that need the operator's login and no request for each entry, without the files of this machine. */
+/**
+ * Returns the credentials, rotations and backup sections, which need the operator's login but no per-entry requests.
+ * Does not check this machine's files.
+ */
 export function readHubSections(session: Session): Promise<StatusSection[]> {
   return Promise.all([
     guarded('credentials', session.signal, () => credentialsSection(session, { isStopped: false, hasFiles: false })),
@@ -127,7 +131,9 @@ async function checkInside(
 ): Promise<StatusSection[]> {
   const mounts = await unlessDenied(() => readMounts(session.client, session.signal))
   if (mounts !== 'hidden' && !mounts.has(`${session.mount}/`)) {
-    const hint = isConfined(session.target) ? 'give the administrator `plenum admin --offline`' : 'run `plenum up`'
+    const hint = isConfined(session.target)
+      ? 'send the output of `plenum admin --offline` to your Vault administrator'
+      : 'run `plenum up`'
     return [section('entries', null, [problem(`the hub is not set up: Vault has no mount ${session.mount}`, hint)])]
   }
   const isTeammate = identity !== undefined && identity.privilege === undefined && identity.grants.length > 0
@@ -147,7 +153,10 @@ async function checkInside(
   ])
 }
 
-/** `known` is what the section shows if the login may not make the check. */
+/**
+ * Runs a section's check, turning errors into findings. `known` is the summary to show if the login is not allowed to
+ * run the check.
+ */
 async function guarded(
   name: SectionName,
   signal: AbortSignal,
@@ -176,13 +185,13 @@ function serverSection(hub: OpenHub, nodes: readonly NodeState[], problems: read
     const found = problems.map(({ code, message, hint }) => {
       const text = message.replace(/^GET \S+: /, '')
       if (isEmbedded) return problem(text, 'run `plenum down`, then `plenum up`')
-      // The error about a single address has its own advice.
+      // Omit the cluster hint for a single unreachable node, because that error already includes its own advice.
       return problem(text, nodes.length === 1 && code === 'cluster-node-unreachable' ? undefined : hint)
     })
     return section('server', null, found)
   }
   const { address } = nodes.find(({ state }) => state === 'active') ?? first
-  if (nodes.length > 1) return section('server', `${nodes.length} nodes, unsealed, led by ${address}`)
+  if (nodes.length > 1) return section('server', `${nodes.length} nodes, unsealed, leader at ${address}`)
   return section('server', isEmbedded ? `embedded, running at ${address}` : `${address}, unsealed`)
 }
 
@@ -203,7 +212,7 @@ async function membersSection(session: Session, summary: string | null): Promise
 function describeLogin(identity: Identity): string {
   const { grants, source, expiresAt } = identity
   const roles = grants.map(({ right, project = 'all projects' }) => `${right} in ${project}`)
-  // These logins are renewed by each command.
+  // Do not show an expiry for logins that every command repeats.
   const isRepeated = source === 'embedded' || (identity.method === 'approle' && source === 'auth')
   const expiry = expiresAt === undefined || isRepeated ? '' : `, expires in ${spanText(secondsUntil(expiresAt))}`
   return `${describeHolder(identity)}${roles.length === 0 ? '' : ` (${roles.join(', ')})`}${expiry}`
@@ -216,7 +225,7 @@ function findingsOf(session: Session, samples: readonly Sample[]): StatusFinding
   })
 }
 
-/** Infinity if there is no such sample. */
+/** Returns the lowest value of the given metrics, or Infinity if there are no such samples. */
 function least(samples: readonly Sample[], ...metrics: MetricName[]): number {
   return samples.reduce((low, { metric, value }) => (metrics.includes(metric) ? Math.min(low, value) : low), Infinity)
 }
@@ -238,20 +247,21 @@ async function credentialsSection(
       session,
       samples.filter((one) => !atStart.includes(one)),
     ),
-    ...findingsOf(session, atStart).map(({ message }) => note(message, '`plenum run` or `plenum up` renews it')),
+    ...findingsOf(session, atStart).map(({ message }) => note(message, 'run `plenum run` or `plenum up` to renew it')),
     ...(hasFiles ? ofFiles() : []),
-    ...(hidden.length === 0 ? [] : [notChecked(`${plural(hidden.length, 'role')} that this login may not see`)]),
+    ...(hidden.length === 0 ? [] : [notChecked(`${plural(hidden.length, 'role')} hidden from this login`)]),
   ]
   if (found.length > 0) return section('credentials', null, found)
   if (!hasAny) return section('credentials', null, [note('no secret ID or certificate')])
   const left = least(samples, 'plenum_credential_left_seconds', 'plenum_certificate_left_seconds')
-  return section('credentials', left === Infinity ? 'none that expire' : `the next expires in ${spanText(left)}`)
+  return section('credentials', left === Infinity ? 'none that expire' : `next expiry in ${spanText(left)}`)
 }
 
 async function rotationsSection(session: Session): Promise<StatusSection> {
   const { samples = [] } = await checkRotations(session)
   const found = findingsOf(session, samples)
-  // The check passes over rotations without a rule if it may not list them.
+  // If the login cannot list the rotation records, the check silently misses rotations that have no rule, so report
+  // that.
   const records = `${session.mount}/metadata/${ownFolder(session.hub)}/rotation/records/`
   if ((await rightsOn(session.client, [records], session.signal))(records, 'list') === false)
     found.push(notChecked(DENIED))
@@ -259,10 +269,13 @@ async function rotationsSection(session: Session): Promise<StatusSection> {
   if (found.length > 0) return section('rotations', null, found)
   if (samples.length === 0) return section('rotations', null, [note('none declared')])
   if (left <= 0) return section('rotations', null, [note('a rotation is due', 'run `plenum rotate --due`')])
-  return section('rotations', left === Infinity ? 'none due' : `the next is due in ${spanText(left)}`)
+  return section('rotations', left === Infinity ? 'none due' : `next due in ${spanText(left)}`)
 }
 
-/** Only a cluster that Plenum set up must have backups: a laptop may need none, and a company backs up its own Vault. */
+/**
+ * Returns the backup section. Backups are required only for a cluster that Plenum set up: a laptop may need none, and a
+ * company backs up its own Vault.
+ */
 async function backupSection(session: Session): Promise<StatusSection> {
   const { samples = [] } = await checkBackup(session)
   const isRequired = readClusterFolder({ hub: session.hub.file, environment: session.environment }) !== undefined

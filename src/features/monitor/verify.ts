@@ -1,8 +1,10 @@
 /**
- * Verifies the hub on a schedule, with the readers' own credentials. Two things differ from `plenum verify`:
+ * Verifies the hub on a schedule, using the clients' own credentials. It differs from `plenum verify` in two ways:
  *
- * - Each request is marked, so that it does not pass for a reader's use of a grant, a secret-id or a new password.
- * - It logs in only with a secret-id that Vault has just confirmed. Five refused logins lock a role out, Airflow included.
+ * - Each request is marked as a probe, so that it is not mistaken for a client's use of a grant, a secret ID or a new
+ *   password.
+ * - It logs in only with a secret ID that Vault has just confirmed, because five failed logins lock the role, including
+ *   for Airflow.
  */
 import { PROBE } from '../../core/audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'
@@ -28,7 +30,7 @@ export async function checkVerify(session: Session): Promise<Checked> {
     values = [],
   } = await verifyHub({
     hub,
-    // A pipeline's credentials belong in CI.
+    // Skip the teams' CI roles, whose credentials belong in CI and not on this machine.
     access: { ...access, roles: access.roles.filter(({ purpose }) => purpose.kind !== 'team-ci') },
     concurrency: client.pace,
     signal,
@@ -40,7 +42,10 @@ export async function checkVerify(session: Session): Promise<Checked> {
           elsewhereOf(session, role, marked) ??
           connect(session, { as: role, endpoint: marked.endpoint })
         )
-      return new Elsewhere(credential?.state === 'hidden' ? unseen('its secret-id') : 'no valid secret-id is here', '')
+      return new Elsewhere(
+        credential?.state === 'hidden' ? unseen("the role's secret ID") : 'no valid secret ID on this machine',
+        '',
+      )
     },
   })
   const ofLookups = lookups.flatMap(({ kind, id, project, outcome }) =>

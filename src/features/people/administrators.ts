@@ -1,8 +1,9 @@
 /**
- * Shuts out one of a cluster's administrators. It reads the audit log, so the web UI cannot do it.
+ * Revokes the access of a cluster administrator. This reads the audit log, so it is not available in the web UI.
  *
- * All administrators share one policy, so a denial in it would lock them all out. One who is revoked loses that policy and
- * gets the policy of the hub's person of that name, which holds the revocation. Other users of the mount are left alone.
+ * All administrators share one policy, so adding a denial to it would lock them all out. Instead, a revoked
+ * administrator loses that policy and gets the hub's personal policy for their name, which contains the revocation.
+ * Other users of the mount are not affected.
  */
 import { randomBytes } from 'node:crypto'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -25,18 +26,24 @@ import {
   writeUser,
 } from '../../vault/index.ts'
 
-/** The step can be taken twice. It leaves the user, without the administrators' policy. */
+/** An idempotent step that removes the administrators' policy from the user, without deleting the user. */
 export interface AdministratorRemoval extends AccessStep {
-  /** What stays open, each with what to do about it. */
+  /** Warnings about access that may remain, each with a suggested action. */
   readonly gaps: readonly string[]
 }
 
 const { mount, policy: POLICY } = ADMINISTRATORS
 
-/** A token's creation time is rounded down to a second, and the response is logged after it was stored. */
+/**
+ * How long after its creation time a token's audit record may appear. Creation times are rounded down to the second,
+ * and Vault logs the response after storing the token.
+ */
 const LOGGED_WITHIN_MS = 3000
 
-/** Only reads. `auditLogs` are the values of `--audit-log`. @throws {CommandError} for the last administrator, and for the caller */
+/**
+ * Plans the revocation of an administrator without changing anything. `auditLogs` are the values of `--audit-log`.
+ * @throws {CommandError} if `name` is the last administrator or the current user
+ */
 export async function planShutOut(
   at: OpenHub & AtVault,
   all: readonly Administrator[],
@@ -46,46 +53,54 @@ export async function planShutOut(
   const { client, signal } = at
   const active = all.filter(({ canSignIn }) => canSignIn)
   if (active.length === 1 && active[0]?.name === name)
-    throw new CommandError('administrator-last', `${name} is the last administrator who can sign in`, {
-      hint: 'add another with `plenum cluster harden --admin NAME`, sign in with `plenum login --admin NAME`, and run this again',
+    throw new CommandError('administrator-last', `${name} is the last administrator who can log in`, {
+      hint: 'add another administrator with `plenum cluster harden --admin NAME`, log in with `plenum login --admin NAME`, and run this command again',
     })
   const tokens = await listTokens(client, signal)
   const { accessor } = await lookupSelf(client, signal)
   const own = tokens.find((one) => one.accessor === accessor)
   const sessions = tokens.filter(({ path }) => path.toLowerCase() === `auth/${mount}/login/${name}`)
   if (sessions.some((one) => one === own || (one.entityId !== '' && one.entityId === own?.entityId)))
-    throw new CommandError('revocation-of-self', `you are signed in as ${name}, and would be locked out halfway`, {
-      hint: 'sign in as another administrator with `plenum login --admin NAME`, and run this again',
-    })
+    throw new CommandError(
+      'revocation-of-self',
+      `you are logged in as ${name}, so this command would lock you out before it finishes`,
+      {
+        hint: 'log in as another administrator with `plenum login --admin NAME`, and run this command again',
+      },
+    )
   const orphans = tokens.filter(isCreatedOrphan)
   const theirs = await createdBy(at, name, orphans, auditLogs)
   const ended = orphans.filter((one) => one !== own && (theirs.includes(one) || one.policies.includes(POLICY)))
   return {
     says: [
-      `end the password, the sessions and the child tokens of administrator ${name}, for good`,
+      `permanently revoke the password, sessions and child tokens of administrator ${name}`,
       ...ended.map(
-        (one) => `end ${describeToken(one)}, ${theirs.includes(one) ? `which ${name} created` : 'whoever created it'}`,
+        (one) =>
+          `revoke ${describeToken(one)}, ${theirs.includes(one) ? `which ${name} created` : 'regardless of who created it'}`,
       ),
     ],
     gaps: [
       ...(findAuditLogs(at, auditLogs).logs.length === 0
         ? [
-            `without an audit log, the orphan tokens and one-time links of ${name} cannot be found: run \`plenum revoke ${name} --audit-log FILE\` first, as it no longer works after \`plenum people remove ${name}\``,
+            `without an audit log, the orphan tokens and invite links that ${name} created cannot be found: run \`plenum revoke ${name} --audit-log FILE\` first, because that command no longer works after \`plenum people remove ${name}\``,
           ]
         : []),
       ...orphans
         .filter((one) => !ended.includes(one))
         .map(
           (one) =>
-            `${describeToken(one)} still works, and no audit log here shows that ${name} created it: if ${name} may have it, run \`vault token revoke -accessor ${one.accessor}\``,
+            `${describeToken(one)} is still valid, because no available audit log shows that ${name} created it. If ${name} may have this token, run \`vault token revoke -accessor ${one.accessor}\``,
         ),
-      `an administrator can create users, roles, policies and batch tokens: check \`plenum access\` and the audit log for what ${name} created`,
+      `administrators can create users, roles, policies and batch tokens: check \`plenum access\` and the audit log for anything that ${name} created`,
     ],
     take: () => shutOut(at, name, theirs),
   }
 }
 
-/** A token does not name its creator, and the audit log hashes accessors. So a request is matched by its path and time. */
+/**
+ * Returns the orphan tokens that `name` created. Tokens do not record their creator and the audit log hashes accessors,
+ * so tokens are matched to requests by path and time.
+ */
 async function createdBy(
   at: OpenHub & AtVault,
   name: string,
@@ -124,11 +139,14 @@ async function shutOut({ hub, client, signal }: AtVault, name: string, theirs: r
   )
   const orphans = [...new Set([...powerful, ...theirs].map(({ accessor }) => accessor))].filter((one) => one !== own)
   await mapBounded(orphans, client.pace, (accessor) => revokeAccessor(client, accessor, signal))
-  // Until now, one of those tokens could have set the password again.
+  // Lock the user again, because an orphan token could have reset the password before it was revoked.
   await lock()
 }
 
-/** The tokens of logins are orphans too, but Vault knows whose they are. */
+/**
+ * Whether the token is an orphan created through `auth/token`. Login tokens are also orphans, but Vault knows who owns
+ * them.
+ */
 function isCreatedOrphan({ isOrphan, path }: StoredToken): boolean {
   return isOrphan && path.startsWith('auth/token/')
 }

@@ -1,8 +1,9 @@
 /**
- * Finds the one-time links that a revoked login made, and ends the unused ones.
+ * Finds the invite links that a revoked login created, and invalidates the unused ones.
  *
- * A link outlives its maker's session, and Vault does not record who made it. The audit log does: a link is a password that
- * somebody else set. Replacing that password makes the link useless. Whoever the log does not account for is listed.
+ * A link outlives its creator's session, and Vault does not record who created it. The audit log does, because creating
+ * a link sets another user's password. Replacing that password invalidates the link. Users whose links cannot be traced
+ * in the log are listed in a warning.
  */
 import { randomBytes } from 'node:crypto'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
@@ -15,19 +16,25 @@ import { peopleMount } from '../../hub/index.ts'
 import { listUsers, readAuthMounts, revokeLogins, writeUser } from '../../vault/index.ts'
 
 export interface LinkMaker {
-  /** As the audit log has it: a role goes by its name in Vault. */
+  /**
+   * Whether a person or a role created the link, as recorded in the audit log. A role is identified by its name in
+   * Vault.
+   */
   readonly kind: 'person' | 'role'
   readonly name: string
   readonly namespace?: string | undefined
 }
 
-/** The step can be taken twice. */
+/** An idempotent step that invalidates the unused links. */
 export interface LinkRemoval extends AccessStep {
-  /** What stays open, each with what to do about it. */
+  /** Warnings about access that may remain, each with a suggested action. */
   readonly gaps: readonly string[]
 }
 
-/** Only reads. `auditLogs` are the values of `--audit-log`. */
+/**
+ * Plans invalidating the links that `maker` created, without changing anything. `auditLogs` are the values of
+ * `--audit-log`.
+ */
 export async function planLinkRemoval(
   at: OpenHub & AtVault,
   maker: LinkMaker,
@@ -54,29 +61,32 @@ export async function planLinkRemoval(
     names.length === 0
       ? []
       : [
-          `${text(visible(names.join(', ')))}: \`plenum people link ${names.length === 1 ? visible(names.join()) : 'NAME'}\` replaces link and password`,
+          `${text(visible(names.join(', ')))}: run \`plenum people link ${names.length === 1 ? visible(names.join()) : 'NAME'}\` to replace the link and the password`,
         ]
   return {
     says: unused.map(
       (name) =>
-        `end the one-time link that ${maker.name} made for ${visible(name)}, and their sessions; \`plenum people link ${visible(name)}\` makes a new one`,
+        `revoke the invite link that ${maker.name} created for ${visible(name)}, and that user's sessions (\`plenum people link ${visible(name)}\` creates a new link)`,
     ),
     gaps: [
       ...gap(
         used,
         (names) =>
-          `${maker.name} made a one-time link for ${names}, which was used or replaced since. If somebody else used it, they know the password`,
+          `${maker.name} created an invite link for ${names}, which has since been used or replaced. If someone else used the link, they know the password`,
       ),
       ...gap(
         unknown,
         (names) =>
-          `no audit log here shows whether ${maker.name} made a one-time link for ${names}. An unused link still works, and whoever used one knows the password`,
+          `no available audit log shows whether ${maker.name} created an invite link for ${names}. An unused link still works, and anyone who used a link knows the password`,
       ),
-      ...(users === 'hidden' ? [`could not check for one-time links: this token may not list auth/${mount}`] : []),
+      ...(users === 'hidden'
+        ? [`could not check for invite links: this token is not allowed to list auth/${mount}`]
+        : []),
     ],
     async take() {
       for (const name of unused) {
-        // Before the write, because a session could set the password back, and after it, for a login in between.
+        // Revoke sessions before the write, because a session could change the password back. Revoke them again
+        // afterwards, in case someone logged in between the two steps.
         await revokeLogins(client, { mount, name }, signal)
         await writeUser(client, { mount, name }, sensitive({ password: randomBytes(32).toString('base64url') }), signal)
         await revokeLogins(client, { mount, name }, signal)
@@ -85,9 +95,13 @@ export async function planLinkRemoval(
   }
 }
 
-type LinkState = 'unused' | 'used' | 'unknown' | 'of another'
+type LinkState = 'unused' | 'used' | 'unknown' | 'other-creator'
 
-/** A replaced link counts as used, because a restore may have brought it back. A token or a role may be the maker's too. */
+/**
+ * Classifies a user's invite link from the password writes in the audit log. A replaced link counts as used, because a
+ * restore may have reactivated it. A link created by a token or a role is `unknown`, because `maker` may control that
+ * token or role.
+ */
 function stateOf(name: string, writes: readonly AuditRecord[], maker: LinkMaker, isComplete: boolean): LinkState {
   const isBy = ({ who }: AuditRecord, one: LinkMaker): boolean =>
     who.kind === one.kind && who.name.toLowerCase() === one.name.toLowerCase()
@@ -95,5 +109,5 @@ function stateOf(name: string, writes: readonly AuditRecord[], maker: LinkMaker,
   if (last !== undefined && isBy(last, maker)) return 'unused'
   if (writes.some((one) => isBy(one, maker))) return 'used'
   const links = writes.filter((one) => !isBy(one, { kind: 'person', name }))
-  return isComplete && links.length > 0 && links.every(({ who }) => who.kind === 'person') ? 'of another' : 'unknown'
+  return isComplete && links.length > 0 && links.every(({ who }) => who.kind === 'person') ? 'other-creator' : 'unknown'
 }

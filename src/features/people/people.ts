@@ -1,4 +1,7 @@
-/** Runs the steps of `core/people` for a hub on this machine, with what needs its files: the audit log and the backups. */
+/**
+ * Runs the steps of `core/people` for a hub on this machine, adding the steps that need local files (the audit log and
+ * the backups).
+ */
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { listHubSecretIds } from '../../core/credentials/secret-ids.ts'
 import type { Administrator } from '../../core/people/administrators.ts'
@@ -37,7 +40,7 @@ export interface PersonOptions extends AccessOptions {
 export interface PersonChanged extends AccessChanged, PersonOutcome {}
 
 export interface GroupOptions extends AccessOptions {
-  /** Below `auth/`. Default: the Vault's only method of type `oidc`. */
+  /** The mount path under `auth/`. Defaults to Vault's only auth method of type `oidc`. */
   readonly oidcMount?: string | undefined
 }
 
@@ -68,7 +71,10 @@ export async function changePerson(
   })
 }
 
-/** `name` is spelt as the provider reports it. @throws {CommandError | VaultError} */
+/**
+ * Changes the roles of an OIDC group. `name` must be spelled exactly as the identity provider reports it.
+ * @throws {CommandError | VaultError}
+ */
 export async function changeGroup(
   hub: OpenHub,
   name: string,
@@ -89,7 +95,7 @@ export async function changeGroup(
   })
 }
 
-/** The steps of `plenum people remove`. @throws {CommandError | VaultError} */
+/** Returns the steps of `plenum people remove`. @throws {CommandError | VaultError} */
 export function personRemoval(at: OpenHub & AtVault, name: string): Promise<AccessStep[]> {
   return planLoggedRemoval(at, name, (...whom) => administratorSteps(at, ...whom))
 }
@@ -103,25 +109,25 @@ function requireProjects({ hub }: OpenHub, change: PersonChange): void {
     for (const project of change.projects) requireProject(hub, project)
 }
 
-/** The user is deleted last, so that a second run still finds it. */
+/** Returns the steps that remove an administrator. The user is deleted last, so that a retry can still find it. */
 async function administratorSteps(
   at: OpenHub & AtVault,
   all: readonly Administrator[],
   name: string,
 ): Promise<AccessStep[]> {
   const { client, observer, signal } = at
-  const shutOut = await planShutOut(at, all, name)
+  const adminRevocation = await planShutOut(at, all, name)
   const links = await planLinkRemoval(at, { kind: 'person', name })
-  for (const gap of [...shutOut.gaps, ...links.gaps]) warn(observer, gap)
+  for (const gap of [...adminRevocation.gaps, ...links.gaps]) warn(observer, gap)
   const { secretIds, hidden } = await listHubSecretIds(at)
   if (hidden.length > 0 || secretIds.some(({ issuer }) => issuer === `person:${name}`))
     warn(
       observer,
-      `the secret IDs that ${name} issued keep working`,
-      `\`plenum credentials\` shows who issued each, and \`plenum credentials retire --issuer ${name}\` ends them`,
+      `the secret IDs that ${name} issued remain valid`,
+      `run \`plenum credentials\` to see who issued each ID, and \`plenum credentials retire --issuer ${name}\` to revoke them`,
     )
   return [
-    shutOut,
+    adminRevocation,
     links,
     {
       says: [`remove the administrator ${name}`],

@@ -1,7 +1,8 @@
 /**
- * Compares the newest versions in several environments. Changes nothing.
+ * Compares the latest versions of entries across environments. Changes nothing.
  *
- * Invariant: a value becomes a digest as soon as it is read, under a key that is made for this run and never leaves it.
+ * Invariant: each value is replaced by a keyed digest as soon as it is read. The key is generated for this run and
+ * never leaves the process.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { fingerprint, type FingerprintKey, fingerprintKey } from '../../base/sensitive/index.ts'
@@ -17,17 +18,19 @@ import { type Column, type Digested, type EnvironmentComparison, matrixOf } from
 import { addressOfEntry, newestData, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
 
 export interface CompareEnvironmentsOptions extends SideOptions {
-  /** Default: the whole hub. */
+  /** The project to compare. Defaults to the whole hub. */
   readonly project?: string | undefined
 }
 
-/** `all` is the same hub, opened for each environment. @throws {CommandError | VaultError} */
+/**
+ * Compares the environments. `all` contains the same hub, opened once for each environment.
+ * @throws {CommandError | VaultError}
+ */
 export async function compareEnvironments(
   all: readonly OpenHub[],
   options: CompareEnvironmentsOptions,
 ): Promise<EnvironmentComparison> {
-  if (all.length < 2)
-    throw wrongCall('a comparison needs two environments or more', 'for example `plenum compare dev prod`')
+  if (all.length < 2) throw wrongCall('at least two environments are required', 'for example `plenum compare dev prod`')
   const { project } = options
   const key = fingerprintKey()
   const columns: Column[] = []

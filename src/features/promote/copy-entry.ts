@@ -1,7 +1,9 @@
 /**
- * Writes one entry of a promotion: the open record, the versions with check-and-set, the copies, and at last the marks.
+ * Writes one entry of a promotion, in this order: an open promotion record, the versions (with check-and-set), the
+ * copies, and the marks.
  *
- * Invariant: the record stays open until every version was read back, so a second run finishes whatever is cut off.
+ * Invariant: the record stays open until every version has been verified, so a second run can finish an interrupted
+ * promotion.
  */
 import { authoredMount } from '../../core/runtime/author.ts'
 import {
@@ -25,7 +27,11 @@ import type { PlannedEntry } from './plan-entry.ts'
 import { recordMark } from './record.ts'
 import { newestData, type Side } from './side.ts'
 
-/** It does not stop for an interruption, which would leave an old value as the newest. @throws {CommandError | VaultError} */
+/**
+ * Copies an entry to the target. Ignores interruptions, because stopping halfway would leave an old value as the latest
+ * version.
+ * @throws {CommandError | VaultError}
+ */
 export async function copyEntry(planned: PlannedEntry, from: string, to: Side): Promise<void> {
   const { source, target } = planned
   const { hub, client } = to
@@ -33,8 +39,8 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
   const { unsaved } = await writeDue(kv, planned, from, to)
   const left = await syncCopies(kv, hub.name, await withStoredCopies(to, target))
   if (left.length > 0)
-    throw new CommandError('promotion-unfinished', `somebody else wrote its copy at ${left.join(', ')}`, {
-      hint: `\`plenum plan -e ${to.environment}\` shows it`,
+    throw new CommandError('promotion-unfinished', `someone else wrote to this entry's copy at ${left.join(', ')}`, {
+      hint: `run \`plenum plan -e ${to.environment}\` for details`,
     })
   const newest = await readBack(kv, planned, to)
   await writeMarks(kv, { ...newest, unsaved }, (present) =>
@@ -42,7 +48,10 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
   )
 }
 
-/** A new entry gets the settings of its source. One that exists keeps its own, and its newest version as the way back. */
+/**
+ * Writes the pending versions. A new entry inherits the source's settings. An existing entry keeps its settings and its
+ * latest version, so that the promotion can be undone.
+ */
 async function writeDue(
   kv: KvMount,
   { source, target, due }: PlannedEntry,
@@ -67,7 +76,8 @@ async function writeDue(
   const record =
     first && recordMark(from, { source: Math.max(0, first.version - 1), target: seen.version, isOpen: true })
   const kept = Math.min(1, seen.version)
-  // The loss is not used: `readBack` compares every version, and `onDenied` refuses to go on without the settings.
+  // The loss that `writeHistory` reports is ignored: `readBack` verifies every version, and `onDenied` aborts if a
+  // required setting cannot be written.
   const { written } = await writeHistory(kv, seen, {
     current: first && (await newestData(to, target)),
     versions: due.map(({ data }) => data),
@@ -78,8 +88,8 @@ async function writeDue(
     openingMarks: (present) => ({ ...present, ...record }),
     onDenied(_, isNeeded) {
       if (!isNeeded) return
-      const message = 'this token may not give it the settings that it needs, such as max_versions'
-      throw new CommandError('promotion-unfinished', message, { hint: "promote it with the operator's token" })
+      const message = 'this token is not allowed to write the settings that the entry needs, such as max_versions'
+      throw new CommandError('promotion-unfinished', message, { hint: "promote the entry with the operator's token" })
     },
   }).catch((error: unknown) => {
     throw kv.failureOf(error) === 'conflict' ? changedMeanwhile(to) : error
@@ -87,7 +97,7 @@ async function writeDue(
   return written
 }
 
-/** Compares each version that was written with the plan. Returns the newest. */
+/** Reads back each written version and compares it with the plan. Returns the latest version. */
 async function readBack(kv: KvMount, { target, due }: PlannedEntry, to: Side): Promise<KvVersion> {
   const versions = []
   for (let count = 1; count < due.length; count += 1)
@@ -99,15 +109,19 @@ async function readBack(kv: KvMount, { target, due }: PlannedEntry, to: Side): P
   if (wrong === undefined) return newest
   throw new CommandError(
     'promotion-unfinished',
-    `version ${wrong.version} of the source does not read back as it was written`,
+    `version ${wrong.version} from the source did not match when it was read back from the target`,
     {
-      hint: 'the mount may keep fewer versions: see max_versions in its configuration',
+      hint: "check max_versions in the mount's configuration: it may retain too few versions",
     },
   )
 }
 
 function changedMeanwhile({ environment }: Side): CommandError {
-  return new CommandError('promotion-unfinished', `somebody changed it in ${environment} after the plan was made`, {
-    hint: 'run it again for a new plan',
-  })
+  return new CommandError(
+    'promotion-unfinished',
+    `the entry was changed in ${environment} after the plan was created`,
+    {
+      hint: 'run the command again to create a new plan',
+    },
+  )
 }

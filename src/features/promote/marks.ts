@@ -1,4 +1,7 @@
-/** The custom_metadata of an entry after its promotion: the target's own, then the source's, then Plenum's marks. Pure. */
+/**
+ * Builds an entry's custom_metadata after a promotion by merging the target's metadata, the source's metadata and
+ * Plenum's marks, in that order. Pure.
+ */
 import {
   type CustomMetadata,
   type Hub,
@@ -15,30 +18,34 @@ import { type Entry, isInSync, versionOf } from '../../core/entries/entry.ts'
 import { recordMark } from './record.ts'
 
 interface Marking {
-  /** The hub in the target. */
+  /** The hub as configured for the target environment. */
   readonly hub: Hub
   readonly from: string
-  /** Undefined when nothing comes from the source. */
+  /** The source entry. Undefined if nothing is copied from the source. */
   readonly source: Entry | undefined
   readonly target: Entry
 }
 
-/** `present` is what the target has, and `version` its newest version. */
+/**
+ * Returns the promoted entry's metadata. `present` is the target's current metadata, and `version` is its latest
+ * version.
+ */
 export function promotedMarks(
   { hub, from, source, target }: Marking,
   present: CustomMetadata,
   version: number,
 ): CustomMetadata {
-  // Change records and the record of sync describe the source's own Vault.
+  // Do not copy change records or the sync record, because they describe only the source Vault.
   const carried = Object.entries(withoutRecords(source?.stored?.customMetadata ?? {})).filter(
     ([key]) => !key.startsWith('sync-') && ![WRITTEN_VERSION, PROMOTED, TIMER_DUE, LOGIN, PENDING_SET].includes(key),
   )
   const { [PROMOTED]: _, ...own } = present
-  // What was made from its declaration alone is the target's own, and gets no record.
+  // An entry created only from its declaration has no source, so it gets no promotion record.
   const record = source && recordMark(from, { source: versionOf(source), target: version, isOpen: false })
   const marks = { ...own, ...Object.fromEntries(carried), ...record }
   if (target.declared?.external === false)
     return mergeMarks(marks, entryMarks(hub, { entry: target.declared }), version)
-  // This mark lets an import or sync overwrite the value, so one that a person wrote does not get it.
+  // `WRITTEN_VERSION` allows an import or sync to overwrite the value, so it is not set for a value that a person
+  // wrote.
   return isInSync(source?.stored) ? { ...marks, [WRITTEN_VERSION]: String(version) } : marks
 }

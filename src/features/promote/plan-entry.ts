@@ -1,4 +1,4 @@
-/** Reads one entry in both Vaults, and plans its promotion. Writes nothing. */
+/** Reads one entry from both Vaults and plans its promotion. Writes nothing. */
 import { ApplyError } from '../../core/apply/index.ts'
 import { fieldsOf, HubReferenceError, isCopy, isMarked, isMarkedFor } from '../../hub/index.ts'
 import { canonicalJson } from '../../base/sensitive/index.ts'
@@ -25,36 +25,39 @@ import { shape, type Shaped } from './shape.ts'
 import { addressOfEntry, newestData, type Side } from './side.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
 
-/** One line of the plan. It holds no value. */
+/** One line of the promotion plan. Contains no values. */
 export interface PromotionStep {
   readonly kind: Kind
   readonly id: string
   /**
-   * `mark`: only metadata and copies are due. `conflict`: the target has a value of its own. `blocked`: somebody has to do
-   * something first. `skip`: the entry is not meant to travel.
+   * `mark`: only the metadata and copies need updating. `conflict`: the target's value was set directly. `blocked`: a
+   * manual fix is needed first. `skip`: the entry is not meant to be promoted.
    */
   readonly action: 'create' | 'update' | 'mark' | 'unchanged' | 'conflict' | 'blocked' | 'skip'
-  /** Why it is blocked, skipped or in conflict. */
+  /** Why the entry is blocked, skipped or in conflict. */
   readonly reason: string | null
-  /** The newest version in the target, or 0. */
+  /** The latest version in the target, or 0 if there is none. */
   readonly follows: number
-  /** The versions of the source that are written. */
+  /** The source versions to write. */
   readonly versions: readonly number[]
-  /** Versions of the source that stay behind, because they are deleted or destroyed. */
+  /** The source versions that are skipped because they are deleted or destroyed. */
   readonly gone: readonly number[]
-  /** Whether older versions stay behind, because the target has a history of its own or has replaced one of them. */
+  /**
+   * Whether older source versions are skipped because the target has its own history or has already replaced one of
+   * them.
+   */
   readonly leavesHistory: boolean
-  /** The fields that change in a value which the target has. */
+  /** The fields that will change in the target's existing value. */
   readonly fields: readonly string[]
-  /** The fields that the target's declaration decides, in place of the source. */
+  /** The fields whose values come from the target's declaration instead of the source. */
   readonly own: readonly string[]
-  /** The fields that go back to an earlier value: a conflict, unless it is overwritten. */
+  /** The fields that would revert to an earlier value. This is a conflict unless `--overwrite` is passed. */
   readonly returns?: readonly Return[]
 }
 
 export interface PlannedEntry {
   readonly step: PromotionStep
-  /** Undefined when nothing comes from the source. */
+  /** The source entry. Undefined if nothing is copied from the source. */
   readonly source: Entry | undefined
   readonly target: Entry
   readonly due: readonly Version[]
@@ -68,11 +71,11 @@ export interface Promoting {
   readonly newest: boolean
   readonly overwrite: boolean
   readonly revoked: readonly RevokedValues[]
-  /** The entries that are planned already, by path. */
+  /** The entries that have already been planned, by path. */
   readonly planned: ReadonlyMap<string, PlannedEntry>
 }
 
-/** `entry` is of either side. @throws {VaultError} */
+/** Plans the promotion of one entry. `entry` can come from the source or the target. @throws {VaultError} */
 export async function planEntry(entry: Entry, promoting: Promoting): Promise<PlannedEntry> {
   const { from, to } = promoting
   const source = from.entries.get(entry.path)
@@ -81,10 +84,10 @@ export async function planEntry(entry: Entry, promoting: Promoting): Promise<Pla
   const isDecided = target.declared?.external === false
   const marks = target.stored?.customMetadata ?? {}
   if (isCopy(marks) || isOfOtherHub(target, to))
-    return idle(target, 'blocked', `its path in ${to.environment} holds a copy, or an entry of another hub`)
+    return idle(target, 'blocked', `its path in ${to.environment} already contains a copy or another hub's entry`)
   const misplaced = notMoved(to.hub, target, to.byAddress.get(addressOfEntry(target)) ?? [])
   if (misplaced !== undefined) return idle(target, 'blocked', `${misplaced}: ${NOT_MOVED_HINT}`)
-  // What the target's files decide by themselves is made along with the rest, so that a new environment is complete.
+  // Also create entries that the target's declaration fully defines, so that a new environment ends up complete.
   const isToMake = isDecided && (versionOf(target) === 0 || isUnfinished(target, from.environment))
   if (stays !== undefined && !isToMake) return idle(target, 'skip', stays)
   const carried = stays === undefined ? source : undefined
@@ -105,22 +108,26 @@ function whyItStays(source: Entry | undefined, target: Entry, { from, to }: Prom
     [from, source],
   ] as const) {
     const override = entry?.declared?.override
-    if (hub.leftOut?.has(addressOfEntry(target)) === true) return `the overrides of ${environment} leave it out`
-    if (override !== undefined && override.parts === undefined) return `the overrides of ${environment} decide it`
+    if (hub.leftOut?.has(addressOfEntry(target)) === true) return `excluded by the overrides for ${environment}`
+    if (override !== undefined && override.parts === undefined) return `set by the overrides for ${environment}`
   }
-  if (source?.stored === undefined || versionOf(source) === 0) return `${from.environment} does not have it`
-  if (!isLive(source.stored)) return `it is deleted in ${from.environment}`
-  // A team writes the copies of what it shares, and can make one look like an original in another team's folder.
-  if (from.copies.has(source.path)) return `it is a copy in ${from.environment}`
-  if (isOfOtherHub(source, from)) return 'it belongs to another hub'
-  return target.declared === undefined && needsDeclaration(from.hub, source) ? 'it is no longer declared' : undefined
+  if (source?.stored === undefined || versionOf(source) === 0) return `not found in ${from.environment}`
+  if (!isLive(source.stored)) return `deleted in ${from.environment}`
+  // Never promote a copy: teams write the copies of their shared entries, so a team could disguise a copy as an
+  // original in another team's folder.
+  if (from.copies.has(source.path)) return `only a copy of another entry in ${from.environment}`
+  if (isOfOtherHub(source, from)) return 'belongs to another hub'
+  return target.declared === undefined && needsDeclaration(from.hub, source) ? 'no longer declared' : undefined
 }
 
 function isOfOtherHub({ stored }: Entry, { hub }: Side): boolean {
   return stored !== undefined && isMarked(stored.customMetadata) && !isMarkedFor(stored.customMetadata, hub.name)
 }
 
-/** A new entry with one version is written without a record before it, so it is known by its lack of metadata. */
+/**
+ * Whether an earlier promotion of the entry was interrupted. A new single-version entry is written without an open
+ * record, so it is recognised by having no metadata.
+ */
 function isUnfinished(target: Entry, from: string): boolean {
   const marks = target.stored?.customMetadata ?? {}
   return recordIn(marks, from)?.isOpen === true || (versionOf(target) === 1 && Object.keys(marks).length === 0)
@@ -148,7 +155,8 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
   const follows = versionOf(target)
   const marks = target.stored?.customMetadata ?? {}
   const record = recordIn(marks, from.environment)
-  // Only what may be written is read. A promotion that was cut off is recognised by the versions that it wrote.
+  // Read only the versions that might be written. After an interrupted promotion, that includes the versions it wrote,
+  // which show where it stopped.
   const after = follows === 0 ? 0 : (record?.source ?? Number.POSITIVE_INFINITY)
   const listed = (source?.stored?.versions ?? []).filter(
     ({ version }, index, all) => index === all.length - 1 || (version > after && (!newest || record?.isOpen === true)),
@@ -158,7 +166,7 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     newestData(to, target),
   ])
   if (source !== undefined && read.at(-1)?.version !== versionOf(source))
-    return idle(target, 'skip', `it is deleted in ${from.environment}`)
+    return idle(target, 'skip', `deleted in ${from.environment}`)
   const { versions, own } = await shapeFor(target, read, present, promoting)
   const found = dueVersions(versions, { version: follows, data: present, record })
   const version = record?.isOpen === true && !found.isOwn ? record.target : follows
@@ -181,8 +189,7 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     present === undefined ? [] : [...differences(fieldsOf(target, present), fieldsOf(target, last.data)).keys()].sort()
   if (samples.length > 0) return idle(target, 'blocked', samplesText(samples))
   if (found.isOwn && !overwrite && !isOnlyBehindFiles(target, fields)) {
-    const reason =
-      present === undefined ? `it was deleted in ${to.environment}` : `${to.environment} has a value of its own`
+    const reason = present === undefined ? `deleted in ${to.environment}` : `${to.environment} has its own value`
     return { step: { ...step, action: 'conflict', reason, fields }, source, target, due: [] }
   }
   if (returns.length > 0 && !overwrite)

@@ -1,6 +1,6 @@
 /**
- * Promotes entries from one environment to another: plans, asks, writes and reads back. A target that lacks the hub's
- * mount, policies or roles gets them first.
+ * Promotes entries from one environment to another: plans, asks for approval, writes and verifies. If the target is
+ * missing the hub's mount, policies or roles, they are created first.
  *
  * Invariant: the source is only read, nothing is deleted in the target, and values stay in memory.
  */
@@ -30,16 +30,16 @@ import { planEntry, type PlannedEntry, type PromotionStep } from './plan-entry.t
 import { addressOfEntry, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
 
 export interface PromoteOptions extends SideOptions {
-  /** Ids, or `variable:id`. Default: all entries. */
+  /** The entries to promote, each as an id or as `variable:id`. Defaults to all entries. */
   readonly ids?: readonly string[] | undefined
   readonly project?: string | undefined
-  /** Only the newest version of each entry. Default false. */
+  /** Copies only the latest version of each entry. Default false. */
   readonly newest?: boolean | undefined
-  /** Also replace values that the target has of its own. Default false. */
+  /** Also overwrites values that were set directly in the target. Default false. */
   readonly overwrite?: boolean | undefined
-  /** Only make the plan. Default false. */
+  /** Returns the plan without executing it. Default false. */
   readonly dryRun?: boolean | undefined
-  /** Only called if something would be written. */
+  /** Asks the user to approve the plan. Called only if the plan would write something. */
   readonly approve: (plan: PromotionPlan) => Promise<boolean>
 }
 
@@ -49,7 +49,7 @@ export interface PromotionPlan {
   readonly to: string
   /** The target's address. */
   readonly address: string
-  /** The mount, auth method, policies and roles that the target lacks. */
+  /** The changes that create the mount, auth method, policies and roles missing from the target. */
   readonly setUp: readonly Change[]
   readonly steps: readonly PromotionStep[]
 }
@@ -57,14 +57,17 @@ export interface PromotionPlan {
 export interface Promotion {
   readonly plan: PromotionPlan
   readonly status: 'unchanged' | 'planned' | 'declined' | 'done' | 'unfinished'
-  /** The entries that were written and read back, as `kind:id`. */
+  /** The entries that were written and verified, as `kind:id`. */
   readonly verified: readonly string[]
   readonly failed: readonly (Problem & { readonly address: string })[]
-  /** How many entries were not tried, after an interruption or an outage. */
+  /** The number of entries that were not attempted because of an interruption or an outage. */
   readonly left: number
 }
 
-/** Both are the same hub, opened for two environments. @throws {CommandError | VaultError} */
+/**
+ * Promotes entries. `from` and `to` are the same hub, opened for two different environments.
+ * @throws {CommandError | VaultError}
+ */
 export async function promote(from: OpenHub, to: OpenHub, options: PromoteOptions): Promise<Promotion> {
   const { project, dryRun = false } = options
   if (project !== undefined) requireProject(to.hub, project)
@@ -106,7 +109,8 @@ async function between(from: Side, to: Side, options: PromoteOptions): Promise<P
   if (dryRun) return { ...nothing, status: 'planned' }
   if (!(await approve(plan))) return { ...nothing, status: 'declined' }
   await setUp(to, settings)
-  // This comes before the entries, because a second run that finds none due writes nothing.
+  // Publish before copying the entries, because a retry that finds no entries left to copy returns without writing
+  // anything.
   if (ids.length === 0) await publishHub(to.hub, { ...to, project })
   const result = await copyAll(work, from.environment, to)
   if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)
@@ -131,10 +135,10 @@ async function chosen(from: Side, to: Side, { ids = [], project }: PromoteOption
     unknown.id,
     known.map(({ id }) => id),
   )
-  throw new CommandError('entry-unknown', `there is no entry ${visible(unknown.id)} in ${from.environment}`, {
+  throw new CommandError('entry-unknown', `entry ${visible(unknown.id)} not found in ${from.environment}`, {
     hint:
       nearest === undefined
-        ? `\`plenum list -e ${from.environment}\` shows what there is`
+        ? `run \`plenum list -e ${from.environment}\` to see the available entries`
         : `did you mean ${visible(nearest)}?`,
   })
 }
@@ -143,7 +147,7 @@ function settingsOf(to: Side) {
   return { ...to, access: accessOf(to.hub, to.target), resolved: [] }
 }
 
-/** Changing a policy or role that is there is the work of an apply. */
+/** Plans only the creation of missing mounts, policies and roles. Updating existing ones is left to `plenum apply`. */
 async function planSetUp(to: Side): Promise<Plan> {
   const plan = await compareWithVault(to, { ...settingsOf(to), overwrite: false, partial: true })
   const mount = plan.blocked.find(({ kind }) => kind === 'mount')
@@ -159,14 +163,16 @@ async function setUp(to: Side, plan: Plan): Promise<void> {
   if (first !== undefined)
     throw new CommandError(
       'promotion-unfinished',
-      `no entry was promoted, because ${first.address} could not be made: ${first.text}`,
+      `no entries were promoted, because ${first.address} could not be created: ${first.text}`,
       {
-        hint: first.hint ?? 'run it again',
+        hint: first.hint ?? 'run the command again',
       },
     )
 }
 
-/** An entry is planned after those from which it copies a value. */
+/**
+ * Plans all entries in dependency order: an entry that references another entry's value is planned after that entry.
+ */
 async function planEntries(
   entries: readonly Entry[],
   from: Side,
@@ -193,7 +199,7 @@ async function planEntries(
   })
 }
 
-/** The errors that are about one entry. After any other, the next entry would fail too. */
+/** The error codes that affect only one entry. Any other error would also make the remaining entries fail. */
 const OF_ONE_ENTRY: readonly VaultError['code'][] = [
   'vault-denied',
   'vault-cas-mismatch',

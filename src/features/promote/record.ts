@@ -1,8 +1,8 @@
 /**
- * What a promotion remembers of an entry, in its custom_metadata in the target. Pure.
+ * The promotion record, which is stored in the target entry's custom_metadata. Pure.
  *
- *   plenum-promoted: 1 dev 7 3         format 1; version 7 in dev became version 3 here
- *   plenum-promoted: 1 dev 7 3 open    the versions after 7 are being written behind version 3
+ * - `plenum-promoted: 1 dev 7 3`: format 1; version 7 in dev became version 3 in the target.
+ * - `plenum-promoted: 1 dev 7 3 open`: the versions after 7 in dev are being written after version 3 in the target.
  */
 import { type CustomMetadata, PROMOTED } from '../../hub/index.ts'
 
@@ -12,7 +12,7 @@ export interface PromotionRecord {
   readonly isOpen: boolean
 }
 
-/** Undefined when the last promotion was not `from` this environment. */
+/** Parses the promotion record. Returns undefined unless the last promotion came from the environment `from`. */
 export function recordIn(metadata: CustomMetadata, from: string): PromotionRecord | undefined {
   const [, name, source, target, open] = /^1 (\S+) (\d{1,15}) (\d{1,15})( open)?$/.exec(metadata[PROMOTED] ?? '') ?? []
   return name === from ? { source: Number(source), target: Number(target), isOpen: open !== undefined } : undefined

@@ -1,4 +1,7 @@
-/** Checks the versions that a promotion would write, for secrets that go back and for secrets from sample files. */
+/**
+ * Checks the versions that a promotion would write for secrets that revert to an earlier value or come from sample
+ * files.
+ */
 import { fieldsOf, valueSource } from '../../hub/index.ts'
 import type { SecretData } from '../../vault/index.ts'
 import type { KvValue } from '../../vault/kv-mount.ts'
@@ -12,18 +15,24 @@ import type { Version } from './versions-to-copy.ts'
 interface Checking {
   readonly from: Side
   readonly to: Side
-  /** The records of both Vaults, because a value that is revoked in the source must not spread either. */
+  /**
+   * The revoked values of both Vaults. The source's are included so that a value revoked there does not spread to the
+   * target.
+   */
   readonly revoked: readonly RevokedValues[]
   readonly target: Entry
-  /** The target's newest version before this promotion began. */
+  /** The target's latest version before this promotion began. */
   readonly version: number
   readonly present: SecretData | undefined
 }
 
 interface Checked extends Hold {
-  /** The values from a sample file that are not refused. */
+  /** The values from sample files that are allowed to be written. */
   readonly written: Hold['samples']
-  /** Without the older versions if one of them goes back, because tasks would read it for a moment. */
+  /**
+   * The versions to write. If an older version would revert a secret, only the latest is included, because tasks would
+   * briefly read the older value.
+   */
   readonly due: readonly Version[]
 }
 
@@ -32,7 +41,7 @@ export async function checkVersions(due: readonly Version[], checking: Checking)
   const { from, to, revoked, target, version } = checking
   const { path, declared, stored } = target
   const mount = kvMount(to.client, to.mount, { signal: to.signal })
-  // Each due version is compared with the same history, which is read once.
+  // Cache the reads, because every pending version is compared with the same history.
   const reads = new Map<number | undefined, Promise<KvValue>>()
   const kv = {
     readValue(at: string, number?: number): Promise<KvValue> {

@@ -1,8 +1,8 @@
 /**
- * Gives the versions of an entry the form that the target declares.
+ * Adapts an entry's versions to match its declaration for the target environment.
  *
- * Invariant: the newest version is what an apply in the target would leave alone. A field that either environment
- * overrides, or that the target's files decide otherwise, has the target's value in every version.
+ * Invariant: an apply in the target would not change the latest version. If either environment overrides a field, or
+ * the target's files give it a different value, every version gets the target's value for that field.
  */
 import { randomBytes } from 'node:crypto'
 import { entryData, placesOf, sourceField } from '../../core/apply/index.ts'
@@ -22,12 +22,12 @@ import type { Side } from './side.ts'
 
 interface Shaping {
   readonly to: Side
-  /** As the target declares it, and as the source does. */
+  /** The entry's declaration for the target. `inSource` is its declaration for the source. */
   readonly declared: DeclaredEntry
   readonly inSource: DeclaredEntry | undefined
-  /** What the target has now. */
+  /** The entry's current data in the target. */
   readonly present: SecretData | undefined
-  /** The newest data that this promotion gives to another path. */
+  /** Returns the latest data that this promotion will write to another path. */
   readonly coming: (path: string) => SecretData | undefined
 }
 
@@ -37,29 +37,37 @@ export interface Shaped {
   readonly own: readonly string[]
 }
 
-/** Without `versions`, the entry is made from its declaration alone. @throws {ApplyError | HubReferenceError | VaultError} */
+/**
+ * Adapts `versions` to the target's declaration. If `versions` is empty, builds the entry from its declaration alone.
+ * @throws {ApplyError | HubReferenceError | VaultError}
+ */
 export async function shape(versions: readonly Version[], shaping: Shaping): Promise<Shaped> {
   const { declared, inSource, present } = shaping
   const { kind } = declared
   const flat = (data: SecretData | undefined): Values => (data === undefined ? new Map() : flattenData(kind, data))
-  const isSetApart = (field: string): boolean =>
+  const isOverriddenField = (field: string): boolean =>
     [declared, inSource].some((one) => one !== undefined && isOverridden(one, field))
   const newest = versions.at(-1)
   const given = newest === undefined ? [] : [...fieldsOf(declared, newest.data)]
   const data = await declaredData(
-    new Map([...flat(present), ...given.filter(([field]) => !isSetApart(field))]),
+    new Map([...flat(present), ...given.filter(([field]) => !isOverriddenField(field))]),
     shaping,
   )
   const wanted = flat(data)
-  const own = new Set([...differences(flat(newest?.data), wanted).keys(), ...[...wanted.keys()].filter(isSetApart)])
+  const own = new Set([
+    ...differences(flat(newest?.data), wanted).keys(),
+    ...[...wanted.keys()].filter(isOverriddenField),
+  ])
   if (own.size === 0 && declared.override === undefined && inSource?.override === undefined)
     return { versions, own: [] }
-  // A URI or an extra that cannot be taken apart may hold any field.
-  const travels = (field: string): boolean =>
-    !own.has(field) && !isSetApart(field) && !(kind === 'connection' && ['conn_uri', 'uri', 'extra'].includes(field))
+  // Never copy an unparsed URI or extra, because it could contain any field, including an overridden one.
+  const isCopied = (field: string): boolean =>
+    !own.has(field) &&
+    !isOverriddenField(field) &&
+    !(kind === 'connection' && ['conn_uri', 'uri', 'extra'].includes(field))
   const older = versions.slice(0, -1).map(({ version, data: old }) => {
     const fields = [
-      ...[...fieldsOf(declared, old)].filter(([field]) => travels(field)),
+      ...[...fieldsOf(declared, old)].filter(([field]) => isCopied(field)),
       ...[...wanted].filter(([field]) => own.has(field)),
     ]
     return { version, data: assembleData(kind, new Map(fields)) }
@@ -67,7 +75,7 @@ export async function shape(versions: readonly Version[], shaping: Shaping): Pro
   return { versions: [...older, { version: newest?.version ?? 0, data }], own: [...own].sort() }
 }
 
-/** `kept` has the values for `generate` and `prompt`. */
+/** Builds the entry's data from its declaration. `kept` supplies the values of `generate` and `prompt` fields. */
 function declaredData(kept: Values, { to, declared, coming }: Shaping): Promise<SecretData> {
   const places = placesOf(to.hub)
   const followed = (field: ResolvedField): ResolvedField => {

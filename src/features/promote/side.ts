@@ -1,4 +1,4 @@
-/** One of the environments that a command works on at once: its Vault, and the entries there. */
+/** One environment of a multi-environment command (`promote` or `compare`): its Vault session and its entries. */
 import { append } from '../../base/collections/groups.ts'
 import { type Address, addressOf } from '../../core/plan/index.ts'
 import { readSecret, type SecretData, VaultError } from '../../vault/index.ts'
@@ -16,22 +16,25 @@ import { isSameVault, variablesFor } from './variables.ts'
 import { denied } from '../../core/entries/refusals.ts'
 
 export interface Side extends Session {
-  /** All that the token may see, by path. */
+  /** All entries that the token can see, by path. */
   readonly entries: ReadonlyMap<string, Entry>
-  /** The same by `kind:id`. There are several while an entry is not yet at its declared path. */
+  /** The visible entries by `kind:id`. An id has several entries if it has not yet been moved to its declared path. */
   readonly byAddress: ReadonlyMap<Address, readonly Entry[]>
   /** The paths of the declared copies. */
   readonly copies: ReadonlySet<string>
-  /** The declared entries that it may not see. */
+  /** The declared entries that the token is not allowed to see. */
   readonly hidden: readonly Entry[]
 }
 
 export interface SideOptions extends EntryOptions {
-  /** Has the `VAULT_*` variables. Default: those that the hub was opened with. */
+  /** The environment to read the `VAULT_*` variables from. Defaults to the one that the hub was opened with. */
   readonly env?: NodeJS.ProcessEnv
 }
 
-/** Runs `work` on `hub`, which is one of `all`. @throws {CommandError | VaultError} */
+/**
+ * Connects to the environment of `hub`, which must be one of `all`, and runs `work` with its entries.
+ * @throws {CommandError | VaultError}
+ */
 export function withSide<T>(
   hub: OpenHub,
   {
@@ -46,8 +49,8 @@ export function withSide<T>(
   const twin = all.toSpliced(all.indexOf(hub), 1).find((other) => isSameVault(hub, other))
   if (twin !== undefined)
     throw wrongCall(
-      `${hub.environment} and ${twin.environment} are the same Vault`,
-      'name environments with different servers or namespaces',
+      `${hub.environment} and ${twin.environment} use the same Vault`,
+      'specify environments that use different servers or namespaces',
     )
   let saved: SavedSession | undefined
   return withVault({
@@ -85,7 +88,10 @@ async function entriesIn(session: Session): Promise<Entry[]> {
   }
 }
 
-/** What cannot be seen must not pass for missing. @throws {CommandError} */
+/**
+ * Fails if a wanted entry is hidden from the token, so that it is not mistaken for a missing entry.
+ * @throws {CommandError}
+ */
 export async function requireSeen(side: Side, isWanted: (entry: Entry) => boolean): Promise<void> {
   const first = side.hidden.find(isWanted)
   if (first !== undefined) throw inEnvironment(side.environment, await denied(side, first, 'see'))

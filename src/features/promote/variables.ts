@@ -1,8 +1,8 @@
 /**
- * Decides which of several environments the `VAULT_*` variables and `~/.vault-token` are meant for. Pure.
+ * Decides which of several environments the `VAULT_*` variables and `~/.vault-token` apply to. Pure.
  *
- * Invariant: they reach one server at most, and never change an address. That server is the one that VAULT_ADDR names,
- * or the only one that is not embedded.
+ * Invariant: these credentials are sent to at most one server, and the variables never change an environment's address.
+ * That server is the one in VAULT_ADDR, or else the only one that is not embedded.
  */
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { readVaultEnvironment } from '../../vault/index.ts'
@@ -13,8 +13,9 @@ type Known = Pick<OpenHub, 'environment' | 'target'>
 type Remote = Extract<Known['target'], { kind: 'remote' }>
 
 /**
- * The variables that count for `one` of `all`. `session` finds the token of its `plenum login`.
- * @throws {CommandError} if it needs a token, and none is known to be its own
+ * Returns the environment variables that apply to `one`, which is a member of `all`. `session` looks up the token saved
+ * by `plenum login`.
+ * @throws {CommandError} if the environment needs a token and no token is known to belong to it
  */
 export function variablesFor(
   one: Known,
@@ -31,27 +32,29 @@ export function variablesFor(
   const remote = all.filter((other) => other.target.kind === 'remote')
   const meant = remote.filter((other) => addressesIn(other).includes(given ?? target.address))
   if (meant.includes(one) && (given !== undefined || meant.length === remote.length))
-    // Environments on one server keep their namespaces, and the logins that they declare.
+    // Environments that share a server keep their own namespaces and declared logins.
     return meant.length === 1
       ? env
       : { ...env, VAULT_NAMESPACE: undefined, ...(takesAmbient ? {} : { VAULT_TOKEN: undefined }) }
   const tuning = { VAULT_CLIENT_TIMEOUT: env['VAULT_CLIENT_TIMEOUT'], VAULT_MAX_RETRIES: env['VAULT_MAX_RETRIES'] }
   if (!takesAmbient) return tuning
-  // Handed on, so that a session which ends in a moment does not give way to ~/.vault-token.
+  // Pass the session's token explicitly, so that a session that is about to expire does not fall back to
+  // ~/.vault-token.
   const own = session?.(target)
   if (own !== undefined) return { ...tuning, VAULT_TOKEN: own.reveal() }
-  const why = given === undefined ? 'nothing says which server they are for' : 'VAULT_ADDR names another server'
+  const why =
+    given === undefined ? 'it is unclear which server they belong to' : 'VAULT_ADDR points to a different server'
   throw new CommandError(
     'environment-token-unclear',
-    `VAULT_TOKEN and ~/.vault-token are not sent to ${environment}: ${why}`,
+    `refusing to send VAULT_TOKEN or ~/.vault-token to ${environment}: ${why}`,
     {
-      hint: `if the token is that of ${environment}, set VAULT_ADDR=${target.address}\nelse run \`plenum login -e ${environment}\`, or give it its own in plenum.yaml:  auth: { token: { env: NAME } }`,
+      hint: `if the token is for ${environment}, set VAULT_ADDR=${target.address}\notherwise run \`plenum login -e ${environment}\`, or give the environment its own token in plenum.yaml: \`auth: { token: { env: NAME } }\``,
       status: 2,
     },
   )
 }
 
-/** Whether two environments are the same Vault, as far as plenum.yaml shows. */
+/** Whether two environments use the same Vault, based only on plenum.yaml. */
 export function isSameVault(a: Known, b: Known): boolean {
   if (a.target.kind === 'embedded' || b.target.kind === 'embedded') return a.environment === b.environment
   return a.target.namespace === b.target.namespace && addressesIn(a).some((address) => addressesIn(b).includes(address))

@@ -1,33 +1,36 @@
 /**
  * Decides which versions of an entry a promotion writes. Pure.
  *
- * | the target has                               | it gets                                   |
- * |----------------------------------------------|-------------------------------------------|
- * | no version                                   | all versions                              |
- * | what a promotion wrote, also one cut off     | the versions that followed in the source  |
- * | a version of its own, or a deleted one       | the newest alone, unless that is equal    |
+ * - If the target has no version, it gets all versions.
+ * - If the target's latest version came from a promotion, even an interrupted one, it gets the newer source versions.
+ * - If the target's latest version was set directly or is deleted, it gets only the latest source version, if that
+ *   differs.
  *
- * Old versions never go on top of a value of the target's own, because its tasks would read them meanwhile.
+ * Old versions are never written over a value that was set directly in the target, because the target's tasks would
+ * briefly read them.
  */
 import type { SecretData } from '../../vault/index.ts'
 import { isSame } from '../../core/entries/content.ts'
 import type { PromotionRecord } from './record.ts'
 
-/** A version of the source, with the data that it has in the target. */
+/** A source version, with the data that it will have in the target. */
 export interface Version {
   readonly version: number
   readonly data: SecretData
 }
 
 interface Present {
-  /** 0 for none. */
+  /** The target's latest version, or 0 if there is none. */
   readonly version: number
-  /** Undefined when it is deleted. */
+  /** The data of the latest version. Undefined if that version is deleted. */
   readonly data: SecretData | undefined
   readonly record: PromotionRecord | undefined
 }
 
-/** `source` has the oldest first. `isOwn`: no promotion from this source made the target what it is. */
+/**
+ * Returns the versions to write. `source` is ordered oldest first. `isOwn` is true if the target's current value did
+ * not come from a promotion from this source.
+ */
 export function dueVersions(
   source: readonly Version[],
   present: Present,
@@ -44,7 +47,8 @@ function notYetWritten(source: readonly Version[], { version, data, record }: Pr
   const later = source.filter((one) => one.version > record.source)
   if (version === record.target) return later
   if (!record.isOpen) return undefined
-  // Only the value tells a version of the promotion from somebody else's. The source may have dropped some since.
+  // Match by value, which is the only way to distinguish a promoted version from another writer's. The source may have
+  // dropped versions since the promotion.
   const last = later.slice(0, version - record.target).findLastIndex((one) => isSame(one.data, data))
   return last === -1 ? undefined : later.slice(last + 1)
 }

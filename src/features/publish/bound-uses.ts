@@ -1,14 +1,14 @@
-/** Limits the uses in a row, because one helper module can tie every DAG to every entry. Pure. */
+/** Limits how many uses an index row lists, because a single helper module can link every DAG to every entry. Pure. */
 import type { ComputedUses, EntryIndex, IndexedEntry, IndexedNeed, IndexedUse } from '../../hub/entry-index.ts'
 
 type BoundedUses = Pick<IndexedEntry, 'uses' | 'useTotals'>
 
 const CERTAIN = { places: 50, names: 200 }
-/** One id that is built at run time can match thousands of entries. */
+/** The limits for possible uses are low, because one id built at run time can match thousands of entries. */
 const POSSIBLE = { places: 3, names: 10 }
 
 const COMPUTED = { places: 20, names: 100 }
-/** These are repeated in each part of an index. */
+/** The limits for missing ids, which are repeated in every part of an index. */
 const MISSING = { ids: 100, places: 3, names: 3, idLength: 250 }
 
 export function boundComputed(uses: readonly IndexedUse[], withPlaces: boolean): ComputedUses | undefined {
@@ -45,7 +45,7 @@ function limited(uses: readonly IndexedUse[], { places, names }: typeof CERTAIN)
   const kept: IndexedUse[] = []
   let left = names
   for (const use of uses.slice(0, places)) {
-    // Empty `dags` would say that no DAG includes the file.
+    // Stop instead of adding a use with empty `dags`, which would mean that no DAG includes the file.
     if (left <= 0) break
     kept.push({ ...use, dags: use.dags.slice(0, left) })
     left -= use.dags.length

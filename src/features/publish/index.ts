@@ -1,3 +1,3 @@
-/** What other features use of `publish`. */
+/** The exports of `publish` that other features use. */
 export { publishIndexes } from './publish.ts'
 export { planReads } from './reuse.ts'

@@ -1,9 +1,9 @@
 /**
- * Publishes each project's index after an apply, for the web UI and the page in Airflow. Like the catalog, it is not
- * part of a plan.
+ * Publishes each project's index after an apply, for the web UI and the page in Airflow. Like the catalog, the index is
+ * not part of a plan.
  *
- * Invariant: a row without `newest` says that Vault has no value. So an entry that the token may not see gets no row, and a
- * project whose folders it may not list keeps its earlier index.
+ * Invariant: a row without `newest` means that Vault has no value. An entry that the token cannot see therefore gets no
+ * row, and a project whose folders the token cannot list keeps its previous index.
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -31,8 +31,8 @@ import { publishStatus } from './status.ts'
 import type { Usage } from './uses.ts'
 
 /**
- * Without `project`, those of the whole hub. It skips an index that the token may not write, and never throws: a failure is a
- * warning.
+ * Publishes the index of `project`, or all of the hub's indexes if `project` is omitted. Skips indexes that the token
+ * cannot write. Never throws: failures are reported as warnings.
  */
 export async function publishIndexes(session: Session, project?: string, planned?: Planned): Promise<void> {
   await orWarn(session, 'the index of entries', () => publish(session, project, planned))
@@ -45,7 +45,7 @@ async function publish(session: Session, project: string | undefined, planned: P
   await noteWritten(hub, client, session.observer)
   const targets = await readTargets(session, project)
   if (targets.length === 0) return
-  // In the wrong layout every entry would seem to be missing.
+  // Require the declared layout to be applied, or every entry would appear to be missing.
   if (planned === undefined) await requireLayoutApplied(hub, client, session.signal)
   const at = planned?.at ?? Date.now()
   const known = planned && reusableReads(hub, planned, targets)
@@ -75,7 +75,10 @@ async function publish(session: Session, project: string | undefined, planned: P
   })
 }
 
-/** The change lists are read before the entries, so that a reader requests again whatever changes meanwhile. */
+/**
+ * Reads the indexes to update and their change lists. The change lists are read before the entries, so that clients
+ * refetch any entry that changes in between.
+ */
 async function readTargets(session: Session, project: string | undefined) {
   const { hub, client } = session
   const leftOut = projectsLeftOut(hub)
@@ -98,7 +101,10 @@ async function readTargets(session: Session, project: string | undefined) {
   return targets.filter((one) => typeof one === 'object')
 }
 
-/** `undefined` stands for no project. An undeclared entry belongs to one by its folder, its mark, or the start of its id. */
+/**
+ * Groups entries and copies by project, using the key `undefined` for no project. An undeclared entry is assigned by
+ * its folder, its mark or its id prefix.
+ */
 function byProject(hub: Hub, { entries, hidden, copies }: Survey) {
   const unseen = new Set(hidden)
   const seen = entries.filter(({ path }) => !unseen.has(path))
@@ -110,7 +116,7 @@ function byProject(hub: Hub, { entries, hidden, copies }: Survey) {
   }
 }
 
-/** Without DAG code, the rows keep their earlier uses. */
+/** Builds the index rows. If no DAG code is available, each row keeps its previous uses. */
 function rowsOf(
   session: Session,
   survey: Survey,
@@ -126,7 +132,7 @@ function rowsOf(
     const { uses, useTotals, isNeeded } = usage?.of(entry) ?? row ?? {}
     const newest = await newestOf(session, entry, row?.newest)
     const staleCopies = await staleCopiesOf(session, survey, entry, row)
-    // A hub without rules need not load the database drivers.
+    // Imported lazily, so that a hub without rotation rules does not load the database drivers.
     const rotation =
       declared?.rotate && (await (await import('../rotate/index.ts')).indexedRotation(session, entry, row))
     return { kind, id, path, newest, staleCopies, rotation, uses, useTotals, isNeeded }

@@ -1,18 +1,18 @@
 /**
- * Decides which entries need no request, because the plan has just read them and the earlier index has the rest. On
- * HashiCorp Vault an apply would otherwise request every entry twice. Pure.
+ * Finds the entries that can be indexed without another request, by combining the plan's reads with the previous index.
+ * On HashiCorp Vault, an apply would otherwise request every entry twice. Pure.
  */
 import { type Actual, type ActualEntry, isEntry, type Plan } from '../../core/plan/index.ts'
 import { type ChangeList, type EntryIndex, type IndexedEntry, MAX_CHANGES } from '../../hub/entry-index.ts'
 import { type Hub, isCopy } from '../../hub/index.ts'
 import type { SecretVersions } from '../../vault/index.ts'
 
-/** What an apply read for its plan. */
+/** The Vault state that an apply read while planning. */
 interface PlanReads {
-  /** Unix ms, before the first read. */
+  /** The time just before the first read, in Unix ms. */
   readonly at: number
   readonly actual: Actual[]
-  /** For `onRead` of the comparison. */
+  /** Records the reads. Pass this as `onRead` to `compareWithVault`. */
   readonly keep: (actual: readonly Actual[]) => void
 }
 
@@ -32,23 +32,24 @@ interface Earlier {
   readonly changed: ChangeList['changed']
 }
 
-/** By path. Each has only the newest version. */
+/** Returns the reusable version metadata, by path. Each item contains only the latest version. */
 export function reusableReads(
   hub: Hub,
   { plan, actual }: Planned,
   earlier: readonly Earlier[],
 ): Map<string, SecretVersions> {
-  // What somebody changed while the plan waited for approval is in a change list, or in a row that differs from the plan's.
+  // An entry that changed while the plan awaited approval appears in a change list, or has an index row that differs
+  // from the plan's read.
   const news = earlier.map(({ index, changed }) => changed.filter(({ since }) => since > (index?.changesSeen ?? 0)))
   if (news.some(({ length }) => length >= MAX_CHANGES)) return new Map()
-  // An owner's row wins over that of a team that the entry is shared with.
+  // The owning project's row takes precedence over the row of a team that the entry is shared with.
   const rows = new Map(
     (['shared', 'entries'] as const)
       .flatMap((key) => earlier.flatMap<Pick<IndexedEntry, 'path' | 'newest'>>(({ index }) => index?.[key] ?? []))
       .map(({ path, newest }) => [path, newest]),
   )
   const written = new Set([...plan.changes, ...(plan.arrivals ?? [])].map(({ address }) => address))
-  // The due date of a rotation needs the oldest version too.
+  // Exclude entries with a rotation rule, because their due date also depends on the oldest version.
   const rotated = hub.entries.filter(({ rotate }) => rotate !== undefined)
   const excluded = new Set([...news.flat(), ...rotated].map(({ path }) => path))
   const reuse = ({ address, path, version, liveSince, metadata, expiresAt }: ActualEntry) => {

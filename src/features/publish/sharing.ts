@@ -1,4 +1,7 @@
-/** What an index says about sharing: whether an entry's copies are current, and what other projects share with this one. */
+/**
+ * Builds the sharing data of an index: whether an entry's copies are up to date, and which entries other projects share
+ * with this project.
+ */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
@@ -12,8 +15,10 @@ import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
 
 /**
- * Undefined if a copy may not be checked. Values are compared only where the metadata leaves a doubt: an apply does not
- * write a copy again whose original was rewritten with the same value. @throws {VaultError}
+ * Returns the paths of the entry's outdated copies, or undefined if the token cannot check a copy. Values are compared
+ * only when the metadata is inconclusive, because an apply does not rewrite a copy if the original was rewritten with
+ * the same value.
+ * @throws {VaultError}
  */
 export async function staleCopiesOf(
   session: Session,
@@ -48,7 +53,11 @@ async function haveSameValue({ client, mount, signal }: Session, ...paths: [stri
   return a?.kind === 'found' && b?.kind === 'found' && isSameData(a.data, b.data)
 }
 
-/** Undefined if nothing is shared with the project. It makes no request for what the survey has not seen. @throws {VaultError} */
+/**
+ * Returns the rows for the entries shared with `project`, or undefined if there are none. Makes no requests for entries
+ * that the survey did not see.
+ * @throws {VaultError}
+ */
 export async function sharedRowsOf(
   session: Session,
   survey: Survey,
@@ -63,7 +72,7 @@ export async function sharedRowsOf(
     const sharedBy = entry.project ?? ''
     if (row && !survey.stored.has(path)) return { ...row, sharedBy }
     const stored = survey.stored.get(path)
-    // The project may have an entry of its own at the copy's path.
+    // The project may have its own entry at the copy's path, which does not count as shared.
     const isShared = stored !== undefined && (path === declared?.path || isCopy(stored.customMetadata))
     const newest = isShared ? await newestOf(session, { ...entry, stored }, row?.newest) : undefined
     return { kind, id, path, sharedBy, newest, checkedAt: at }

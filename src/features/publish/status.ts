@@ -1,4 +1,7 @@
-/** Publishes the sections of `plenum status` that need the operator's login, for a web UI that serves a company. */
+/**
+ * Publishes the sections of `plenum status` that need the operator's login, so that a company-wide web UI can show
+ * them.
+ */
 import { sensitive } from '../../base/sensitive/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { mayPublish, REFRESH_MS } from '../../core/entry-index/index.ts'
@@ -22,12 +25,12 @@ export async function publishStatus(session: Session): Promise<void> {
   try {
     await writeSecret(client, mount, path, data, there.kind === 'absent' ? 0 : there.version, signal)
   } catch (error) {
-    // Another apply has just written it.
+    // Ignore a check-and-set conflict, which means that another apply has just published the status.
     if (!(error instanceof VaultError) || error.code !== 'vault-cas-mismatch') throw error
   }
 }
 
-/** Undefined if there is nothing new to write. */
+/** Merges the new results into the stored sections. Returns undefined if there is nothing new to write. */
 function mergeStatus(
   stored: readonly DatedSection[],
   checked: readonly StatusSection[],
@@ -40,13 +43,16 @@ function mergeStatus(
   return merged.every((one) => stored.includes(one)) ? undefined : merged
 }
 
-/** A pipeline may check less than the operator. A problem that it finds is still published. */
+/**
+ * Whether a previously checked section was skipped this time, for example by a pipeline with fewer permissions than the
+ * operator. A section with a problem never counts as skipped.
+ */
 function knowsLess(now: StatusSection, before: StatusSection): boolean {
   return now.state === 'not-checked' && before.state !== 'not-checked'
 }
 
 function isCurrent(before: DatedSection, now: StatusSection, at: number): boolean {
-  // Spans such as "5 minutes ago" change by themselves.
+  // Ignore durations such as "5 minutes ago" in the comparison, because they change as time passes.
   const text = ({ summary, findings }: StatusSection): string =>
     JSON.stringify([summary, findings]).replaceAll(/less than a minute|\d+ (?:minute|hour|day)s?/g, '')
   return Math.abs(at - before.at) < REFRESH_MS && text(before) === text(now)

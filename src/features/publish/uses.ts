@@ -12,7 +12,7 @@ import { boundComputed, boundMissing, boundUses } from './bound-uses.ts'
 
 export interface Usage {
   readonly of: (entry: Pick<Entry, 'kind' | 'id' | 'path'>) => Pick<IndexedEntry, 'uses' | 'useTotals' | 'isNeeded'>
-  /** No project stands for the whole hub. */
+  /** Returns the usage fields for the header of a project's index. Pass undefined for the hub-wide index. */
   readonly headOf: (project: string | undefined) => Pick<EntryIndex, 'unreadFiles' | 'computed' | 'missing'>
 }
 
@@ -20,16 +20,19 @@ const keyOf = ({ kind, id }: { readonly kind: string; readonly id: string }): st
 
 const placesOf = (one: Needed | undefined) => one?.uses.map(({ file, line, dags }) => ({ file, line, dags })) ?? []
 
-/** Undefined if the folder has no DAG code, which does not show that an entry is unused. */
+/**
+ * Finds where the DAG code uses each entry. Returns undefined if the folder has no DAG code, because that does not
+ * prove that any entry is unused.
+ */
 export async function findUses({ hub, env }: OpenHub, { entries, hidden }: Survey): Promise<Usage | undefined> {
   const files = projectFiles(hub.folder, env.all())
-  // The hub's own files are loaded already, and can be large.
+  // Skip the hub's own files, which are already loaded and can be large.
   const own = new Set([hub.file, ...hub.projects.map(({ file }) => file)])
   const paths = files.paths.filter((path) => !own.has(resolve(hub.folder, path)))
   const facts = await gatherFacts({ ...files, paths })
   const { dags } = facts
   if (dags.files.length + dags.uses.length === 0) return undefined
-  // Without the hub's entries, `missing` is what only Vault can provide.
+  // Exclude the hub's own definitions, so that the `missing` state identifies the entries that only Vault can provide.
   const definitions = withoutSamples(facts, hub.folder, hub.envFiles).filter(
     ({ store }) => store !== 'hub' && store !== 'vault',
   )
@@ -63,7 +66,7 @@ export async function findUses({ hub, env }: OpenHub, { entries, hidden }: Surve
       const computed = (kind: Needed['kind']) =>
         boundComputed(
           patterns.filter((one) => one.kind === kind && isWhollyComputed(one.id)).flatMap(placesOf),
-          // Nothing tells which team a file belongs to.
+          // Omit file locations from a team's index, because it is not known which team owns a file.
           project === undefined || hub.teams === undefined,
         )
       return {

@@ -1,6 +1,6 @@
 /**
- * Repeats a revocation in a restored Vault. It rotates nothing: the providers have moved on since the backup, and a
- * restore into a test cluster must not change production's passwords.
+ * Reapplies a revocation in a restored Vault. It rotates nothing, because the credentials at the providers have changed
+ * since the backup, and a restore into a test cluster must not change production passwords.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -14,29 +14,33 @@ import { close, closingStepsOf, NOT_REMEMBERED } from './revoke.ts'
 import { readScope, type Scope } from './scope.ts'
 import { rememberValues } from './values.ts'
 
-/** Empty if Vault has nothing of this name. `of` is `kind:name`. @throws {CommandError | VaultError} */
+/**
+ * Returns the steps that reapply the revocation of `of`, given as `kind:name`. The list is empty if Vault has nothing
+ * with that name.
+ * @throws {CommandError | VaultError}
+ */
 export async function revocationSteps(session: Session, of: string): Promise<AccessStep[]> {
   const scope = await scopeOf(session, of)
   const { observer } = session
   if (scope === undefined) return []
   if (scope.reach.length === 0 && scope.denials.every(({ loses }) => loses !== 'everything'))
-    warn(observer, `${of} was revoked, and has no value in this backup`, 'do not apply its leaked value again')
+    warn(observer, `${of} was revoked and has no value in this backup`, 'do not apply its leaked value again')
   if (scope.denials.length + scope.reach.length === 0) return []
   const take = async (): Promise<void> => {
     const { notEnded, commands } = await close(session, scope, false)
     if (commands !== undefined)
-      throw new CommandError('administrator-needed', `a confined token may not revoke ${of} again`, {
-        hint: "run this with the token of Vault's administrator",
+      throw new CommandError('administrator-needed', `a confined token cannot reapply the revocation of ${of}`, {
+        hint: "run this command with a Vault administrator's token",
       })
     if (notEnded.length > 0)
-      throw new CommandError('revocation-denied', `this token may not end ${notEnded.join(', ')}`)
+      throw new CommandError('revocation-denied', `this token is not allowed to revoke ${notEnded.join(', ')}`)
     if (!(await rememberValues(session, scope))) warn(observer, NOT_REMEMBERED)
     for (const gap of scope.gaps) warn(observer, gap)
     if (scope.reach.length > 0)
       warn(
         observer,
-        `the values from before ${of} was revoked are back in ${abridged(scope.reach.map(titleOf), 8)}`,
-        'replace them before you lift the revocation; `plenum revoke NAME` lists them all, and rotates those with a rule',
+        `values from before ${of} was revoked have been restored in ${abridged(scope.reach.map(titleOf), 8)}`,
+        'replace these values before you lift the revocation; `plenum revoke NAME` lists them all and rotates the ones that have a rotation rule',
       )
   }
   return [{ says: [`revoke ${of}`, ...closingStepsOf(session, scope)], take }]
@@ -56,6 +60,6 @@ async function scopeOf(session: Session, of: string): Promise<Scope | undefined>
   )
   if (left === undefined) return undefined
   throw new CommandError('revocation-unknown', `Vault has policy ${left}, which plenum.yaml no longer declares`, {
-    hint: '`plenum apply` deletes it',
+    hint: 'run `plenum apply` to delete the policy',
   })
 }

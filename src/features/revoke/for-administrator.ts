@@ -1,4 +1,7 @@
-/** The commands with which Vault's administrator finishes or lifts a revocation that a confined token began. Pure. */
+/**
+ * Generates the scripts that a Vault administrator runs to finish or lift a revocation started with a confined token.
+ * Pure.
+ */
 import { shellQuote } from '../../airflow/index.ts'
 import {
   command,
@@ -14,7 +17,7 @@ import { denialsIn, pendingRevocationsPath, withDenial, withoutDenials } from '.
 import type { Policies } from './policies.ts'
 import type { PolicyDenial, Scope } from './scope.ts'
 
-/** Whether the policy has this denial already, and the administrator's commands have run to their end. */
+/** Whether the policy already contains this denial and the administrator's script ran to completion. */
 export function isInPlace({ of, policies }: Scope, { policy, patterns }: PolicyDenial): boolean {
   const text = policies.get(policy) ?? ''
   const earlier = denialsIn(text).find((one) => one.of === of)
@@ -22,34 +25,39 @@ export function isInPlace({ of, policies }: Scope, { policy, patterns }: PolicyD
 }
 
 export interface Begun {
-  /** Unix ms, by Vault's clock. */
+  /** When the revocation began, in Unix ms by Vault's clock. */
   readonly at: number
   readonly pendingId: string
 }
 
-/** A lift restores the policy's text, so only the record shows that a script is out of date. */
+/**
+ * Returns shell code that stops unless the revocation is still pending. Lifting restores a policy's original text, so
+ * only the pending record reveals that a script is outdated.
+ */
 function requirePending({ hub }: OpenHub, id: string): string {
   const path = `${hub.vault.mount}/data/${pendingRevocationsPath(hub)}`
   return [
-    '# Stop if this revocation was finished, withdrawn or lifted since this was printed.',
+    '# Stop if this revocation has been finished, withdrawn or lifted since this script was generated.',
     `pending=$(${command('read', '-format=json', path)}) ||`,
-    `  stop ${shellQuote(`Nothing was changed: this token has to read ${path}.`)}`,
+    `  stop ${shellQuote(`Nothing was changed: this token must be able to read ${path}.`)}`,
     `case $pending in *${shellQuote(`"${id}"`)}*) ;; *) stop 'Nothing was changed: this revocation is no longer pending.' ;; esac`,
   ].join('\n')
 }
 
 const HALFWAY =
-  'trap \'[ $? = 0 ] || echo "STOPPED HALFWAY: the revocation is not complete. Have plenum revoke run again at once, and run the new script." >&2\' EXIT'
+  'trap \'[ $? = 0 ] || echo "STOPPED HALFWAY: the revocation is not complete. Ask the operator to run plenum revoke again immediately, then run the new script." >&2\' EXIT'
 
-/** Takes the place of a script that was refused, so that a redirected file does not run as if it had worked. */
+/**
+ * Printed instead of a script when the command fails, so that a file with the redirected output fails when it is run.
+ */
 export const NO_SCRIPT = "echo 'This is not a script: plenum revoke failed, and printed the reason.' >&2; exit 1"
 
-/** Stands for the time that the script computes. */
+/** A placeholder for the `safeAt` time, which the script computes when it runs. */
 const SAFE_AT = -1
 
 /**
- * The steps of `close`, in its order. `lingersMs` counts from when the script runs, because a stolen token can issue secret
- * IDs until then.
+ * Returns a script that performs the steps of `close` in the same order. `lingersMs` is counted from when the script
+ * runs, because a stolen token can issue secret IDs until then.
  */
 export function revocationScript(open: OpenHub, scope: Scope, { at, pendingId }: Begun, lingersMs: number): string {
   const { of, denials, logins, policies } = scope
@@ -84,10 +92,13 @@ export function revocationScript(open: OpenHub, scope: Scope, { at, pendingId }:
   ])
 }
 
-/** `vault list` fails for an empty list too. The next `plenum revoke` destroys any secret ID that was missed. */
+/**
+ * Returns shell code that replaces an AppRole's role ID and destroys its secret IDs. A failure of `vault list` is
+ * ignored, because it also fails for an empty list. The next `plenum revoke` destroys any secret ID that was missed.
+ */
 function endAppRole(role: string): string {
   return [
-    '# A new role ID, and no secret ID.',
+    '# Replace the role ID and destroy all secret IDs.',
     'role_id=$(vault write -field=random_bytes sys/tools/random/16 format=hex)',
     `${command('write', `${role}/role-id`)} role_id="$role_id"`,
     `for accessor in $(${command('list', '-format=yaml', `${role}/secret-id`)} | sed -n 's/^- //p'); do`,
@@ -96,7 +107,10 @@ function endAppRole(role: string): string {
   ].join('\n')
 }
 
-/** `signingIn` are the policies of roles that could go on signing in through their platform. */
+/**
+ * Returns the script that lifts a revocation. `signingIn` lists the policies of roles that could still log in through
+ * their platform, whose tokens are revoked first.
+ */
 export function liftScript(open: OpenHub, of: string, denying: Policies, signingIn: readonly string[]): string {
   return script(open, [
     requireUnchanged([...denying]),

@@ -1,3 +1,3 @@
-/** What other features use of `revoke`. */
+/** The exports of `revoke` that other features use. */
 export { revocationSteps } from './again.ts'
 export { revokedNames } from './policies.ts'

@@ -1,6 +1,6 @@
 /**
- * Lists the revocations in force, and lifts one. A policy counts at once for every token that has it, also for a stolen
- * one. So a denial stays until no such token can be alive.
+ * Lists and lifts revocations. A policy change immediately affects every token with that policy, including stolen ones,
+ * so a denial must stay until no stolen token can still be valid.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { isConfined, withoutDenials } from '../../hub/index.ts'
@@ -21,28 +21,31 @@ import { isCalled, type Login, loginsOf, requireUnambiguous } from './subject.ts
 import { fieldsWithRevokedValues } from './values.ts'
 import { readPending, removePending } from '../../core/credentials/pending-revocations.ts'
 
-/** Times are Unix ms, by Vault's clock. */
+/** An active revocation. Times are in Unix ms, by Vault's clock. */
 export interface Revocation {
   readonly of: string
   readonly at: number
-  /** From when it can be lifted. Undefined if it did not get to end all credentials. */
+  /**
+   * The earliest time at which the revocation can safely be lifted. Undefined if it stopped before revoking all
+   * credentials.
+   */
   readonly safeAt: number | undefined
   readonly policies: readonly string[]
-  /** In a confined hub: the administrator's script, or the `plenum revoke` after it, has yet to run. */
+  /** Set in a confined hub while the administrator's script, or the follow-up `plenum revoke`, has not run yet. */
   readonly isPending?: true
 }
 
 export interface LiftOptions extends Omit<AccessOptions, 'url'> {
-  /** Also while stolen tokens may be alive, which then work again. Default false. */
+  /** Lifts the revocation even if stolen tokens may still be valid, which makes them work again. Default false. */
   readonly atOnce?: boolean | undefined
 }
 
 export interface Lifted extends AccessChanged {
-  /** Nothing was denied yet, so only the pending revocation was removed. */
+  /** Set if no policy had a denial yet, so that only the pending revocation was removed. */
   readonly isWithdrawn?: true
   /** The commands that issue new credentials. */
   readonly next: readonly string[]
-  /** In a confined hub: the script that Vault's administrator has to run. Until then the revocation is in force. */
+  /** In a confined hub, the script that a Vault administrator must run. The revocation stays in force until then. */
   readonly commands?: string
 }
 
@@ -50,7 +53,11 @@ export interface Lifted extends AccessChanged {
 export function listRevocations(hub: OpenHub, options: EntryOptions): Promise<Revocation[]> {
   return inSession(hub, options, 'look', async (session) => {
     if (isConfined(session.target) && (await readAdministrators(session)) === 'hidden')
-      warn(session.observer, 'a confined token cannot see whether a person is revoked', "an administrator's token can")
+      warn(
+        session.observer,
+        'a confined token cannot see whether a person is revoked',
+        "use an administrator's token to list revoked people",
+      )
     return withPending(session, revocationsIn(await readHubPolicies(session)))
   })
 }
@@ -85,12 +92,12 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
     requireUnambiguous(found.map(({ of }) => of))
     const [revocation] = found
     if (revocation === undefined)
-      throw new CommandError('revocation-unknown', 'nothing of this name is revoked', {
-        hint: '`plenum revoke` lists what is',
+      throw new CommandError('revocation-unknown', 'no revocation found with this name', {
+        hint: 'run `plenum revoke` to list the active revocations',
       })
     const { of } = revocation
     const withdraw = {
-      says: revocation.isPending ? [`withdraw the unfinished revocation of ${of}: what has leaked is NOT rotated`] : [],
+      says: revocation.isPending ? [`withdraw the unfinished revocation of ${of}: leaked secrets are NOT rotated`] : [],
       take: () => removePending(session, of),
     }
     if (revocation.policies.length === 0) {
@@ -109,7 +116,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
     const risk = await riskOf(session, revocation, logins)
     if (risk !== undefined && options.atOnce !== true)
       throw new CommandError('revocation-too-early', risk.text, {
-        hint: `${risk.mend}; --at-once lifts it all the same`,
+        hint: `${risk.fix}, or pass --at-once to lift the revocation anyway`,
       })
     await warnIfNotReplaced(session, of)
     const platforms = logins.filter(({ kind }) => kind === 'platform')
@@ -128,9 +135,10 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
     const steps = [
       {
         says: platforms.map(
-          ({ name, mount }) => `trust auth/${mount} again for ${name}: a stolen identity must have ended there`,
+          ({ name, mount }) =>
+            `trust auth/${mount} again for ${name}: any stolen identity must already be revoked on that platform`,
         ),
-        // These roles could go on signing in.
+        // Revoke these roles' tokens, because the roles could still log in while the revocation was in force.
         take: async () =>
           void (await endTokens(
             session,
@@ -140,7 +148,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       },
       { says: risk === undefined ? [] : [`DANGER: ${risk.text}`], take: async () => undefined },
       ...revocation.policies.map((policy) => ({
-        says: [`take the denial of ${of} out of policy ${policy}`],
+        says: [`remove the denial of ${of} from policy ${policy}`],
         take: () => editPolicy(session, policy, (text) => withoutDenials(text, of)),
       })),
       withdraw,
@@ -149,28 +157,31 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
   })
 }
 
-/** Lifting is still allowed, because an alarm can be false. */
+/**
+ * Warns about revoked values that are still in use. This does not block lifting, because the leak may have been a false
+ * alarm.
+ */
 async function warnIfNotReplaced(session: Session, of: string): Promise<void> {
   if (of.startsWith('role:') || of.startsWith('person:')) return
   const left = await fieldsWithRevokedValues(session)
   if (left.length > 0)
     warn(
       session.observer,
-      `not replaced since it was revoked: ${abridged(left, 8)}`,
-      'replace what has leaked with `plenum set` or `plenum rotate`',
+      `these values have not been replaced since they were revoked: ${abridged(left, 8)}`,
+      'replace leaked values with `plenum set` or `plenum rotate`',
     )
 }
 
 async function riskOf(session: Session, { of, safeAt }: Revocation, logins: readonly Login[]) {
   const again = `run \`plenum revoke ${shellQuote(of)}\` again`
   if (safeAt === undefined)
-    return { text: `not all credentials of ${of} were ended, and they would work again`, mend: again }
+    return { text: `some credentials of ${of} were not revoked and would work again`, fix: again }
   for (const login of logins)
     if ((await endLogin(session, login, true)).secretIds > 0)
-      return { text: `somebody has issued a secret_id of ${login.name} since it was revoked`, mend: again }
+      return { text: `a new secret ID was issued for ${login.name} after it was revoked`, fix: again }
   if ((await serverTime(session.client, session.signal)) >= safeAt) return undefined
-  const text = `a stolen batch token of ${of} would work again until ${new Date(safeAt).toISOString()}, and read the new values`
-  return { text, mend: 'wait until then' }
+  const text = `a stolen batch token of ${of} would work again until ${new Date(safeAt).toISOString()}, and could read the new values`
+  return { text, fix: 'wait until then' }
 }
 
 async function issuersOf(session: Session, logins: readonly Login[]): Promise<string[]> {

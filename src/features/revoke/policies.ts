@@ -1,4 +1,7 @@
-/** The hub's policies as Vault has them now: what they allowed before any revocation, and which revocations they hold. */
+/**
+ * Reads the hub's current policies from Vault, to determine which revocations they contain and what they allowed
+ * before.
+ */
 import { isMarkedPolicy, listHubPolicies } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { type Denial, denialsIn, isConfined, namePrefix, withoutDenials } from '../../hub/index.ts'
@@ -9,7 +12,7 @@ import { againAfterLostAnswer, listPolicies, readPolicy, writePolicy } from '../
 import type { Session } from '../../core/entries/find.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
 
-/** From name to text. */
+/** Policy texts by policy name. */
 export type Policies = ReadonlyMap<string, string>
 
 export async function readHubPolicies(session: Session): Promise<Policies> {
@@ -31,8 +34,8 @@ export function denialsOf(policies: Policies): (Denial & { readonly policy: stri
 }
 
 /**
- * Policies have no check-and-set, and a question may have been open for long. So the text is read just before. A missing
- * policy is created only if it has an `initial` text.
+ * Edits a policy. The text is read immediately before the write, because policies have no check-and-set and a
+ * confirmation prompt may have been open for a long time. A missing policy is created only if `initial` is set.
  */
 export function editPolicy(
   { client, signal }: Session,
@@ -47,12 +50,12 @@ export function editPolicy(
 }
 
 export interface Rights {
-  /** The paths of all rules, but for templates. */
+  /** The paths of all rules, except templated ones. */
   readonly patterns: readonly string[]
   may(capability: 'read' | 'update', path: string): boolean
 }
 
-/** What a token with all these policies could do if nothing were revoked. Pure. */
+/** Returns the permissions that a token with these policies would have if nothing were revoked. Pure. */
 export function rightsIn(texts: readonly string[]): Rights {
   const policies = texts.map((text, index) => parsePolicy(`policy-${index}`, withoutDenials(text)))
   const acl = compileAcl(policies, undefined, 0)
@@ -64,7 +67,7 @@ export function rightsIn(texts: readonly string[]): Rights {
   }
 }
 
-/** The revocations in force. `finished` leaves out those that did not get to end all credentials. */
+/** Returns the names of the active revocations. `finished` omits those that stopped before revoking all credentials. */
 export async function revokedNames(session: Session, which: 'all' | 'finished'): Promise<string[]> {
   const denials = denialsOf(await readHubPolicies(session))
   const unfinished = denials.flatMap(({ of, safeAt }) => (which === 'finished' && safeAt === undefined ? of : []))

@@ -1,4 +1,4 @@
-/** Says who has read some entries, in any version and through any copy, as far as the audit logs tell. */
+/** Uses the audit logs to find who has read a set of entries, in any version and through any copy. */
 import { isOfNamespace } from '../../core/audit-log/index.ts'
 import { readHubLogs, STALE_LOG_MS } from '../../core/audit-log/find.ts'
 import type { Entry } from '../../core/entries/entry.ts'
@@ -12,14 +12,16 @@ export interface EntryReads {
   readonly who: string
   readonly address: string
   readonly reads: number
-  /** Unix ms. */
+  /** The time of the most recent read, in Unix ms. */
   readonly last: number
 }
 
 export interface ReadsFound {
-  /** Undefined without an audit log that can be read, which is not the same as nobody. */
+  /**
+   * The reads that were found. Undefined if no audit log could be read, which does not mean that there were no reads.
+   */
   readonly readers: readonly EntryReads[] | undefined
-  /** Why reads may be missing. Each was a warning too. */
+  /** Reasons why the list of reads may be incomplete. Each one is also reported as a warning. */
   readonly logGaps: readonly string[]
 }
 
@@ -52,11 +54,11 @@ export async function readersOf(
   )
   const logGaps = [...read.gaps]
   if (read.since !== undefined) {
-    if (read.since > since) logGaps.push(`an audit log begins only at ${new Date(read.since).toISOString()}`)
+    if (read.since > since) logGaps.push(`an audit log only goes back to ${new Date(read.since).toISOString()}`)
     if (read.until < Date.now() - STALE_LOG_MS)
       logGaps.push(`the audit logs end at ${new Date(read.until).toISOString()}`)
   }
-  for (const gap of logGaps) warn(observer, `reads may be missing: ${gap}`)
+  for (const gap of logGaps) warn(observer, `the list of reads may be incomplete: ${gap}`)
   const readers = [...found].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, reads]) => reads)
   return { readers: read.since === undefined ? undefined : readers, logGaps }
 }

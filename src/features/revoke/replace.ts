@@ -1,4 +1,4 @@
-/** Rotates the entries that were within reach, without grace. One that fails does not stop the others. */
+/** Rotates the exposed entries with no grace period. A failed rotation does not stop the others. */
 import type { Entry } from '../../core/entries/entry.ts'
 import { type EntryOptions, nameOf } from '../../core/entries/find.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
@@ -6,12 +6,12 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { sourcesToUpdate } from './values.ts'
 
 export interface Replacement {
-  /** `connection:broker` */
+  /** The entry as `kind:id`, such as `connection:broker`. */
   readonly entry: string
-  /** `has-rule` is what a drill says in place of rotating. */
+  /** The outcome. A drill reports `has-rule` for an entry that it would have rotated. */
   readonly state: 'rotated' | 'failed' | 'by-hand' | 'has-rule'
   readonly text: string
-  /** Where the old value stays after Vault has a new one. */
+  /** The variables and files that still contain the old value after Vault has a new one. */
   readonly sources: readonly string[]
 }
 
@@ -24,7 +24,7 @@ export function rotatesAlone({ declared }: Entry): boolean {
   return declared?.rotate !== undefined && declared.rotate.by !== 'hand'
 }
 
-/** One after the other, because one entry may be the administrator that rotates the next. */
+/** Rotates the entries sequentially, because one entry may be the admin connection used to rotate the next. */
 export async function replaceValues(
   hub: OpenHub,
   entries: readonly Entry[],
@@ -46,14 +46,15 @@ async function replace(
   { isDrill, revokedProject, observer, signal }: ReplaceOptions,
 ): Promise<Omit<Replacement, 'entry' | 'sources'>> {
   const rule = entry.declared?.rotate
-  if (rule === undefined) return { state: 'by-hand', text: 'no rotate rule: if it is secret, REPLACE IT YOURSELF' }
+  if (rule === undefined)
+    return { state: 'by-hand', text: 'no rotation rule: if the value is secret, REPLACE IT YOURSELF' }
   const call = `\`plenum rotate ${nameOf(hub, entry)} --after 0s\``
   if (!rotatesAlone(entry)) return { state: 'by-hand', text: `REPLACE IT YOURSELF: ${call}` }
-  if (isDrill) return { state: 'has-rule', text: `its ${rule.field} would be rotated by ${rule.by}` }
+  if (isDrill) return { state: 'has-rule', text: `${rule.field} would be rotated (by: ${rule.by})` }
   const failed = (why: readonly string[]) =>
     ({
       state: 'failed',
-      text: `NOT ROTATED: ${why.join('; ')}; the old value may still work: fix that and run ${call}, or change it at its provider now and store it with \`plenum set ${nameOf(hub, entry)}\``,
+      text: `NOT ROTATED: ${why.join('; ')}. The old value may still work. Fix the error and run ${call}, or change the value at its provider now and store it with \`plenum set ${nameOf(hub, entry)}\``,
     }) as const
   const { rotateEntry } = await import('../rotate/index.ts')
   try {
@@ -65,7 +66,7 @@ async function replace(
       revokedProject,
     })
     return status === 'rotated'
-      ? { state: 'rotated', text: [`its ${rule.field} is rotated`, ...notes].join('; ') }
+      ? { state: 'rotated', text: [`${rule.field} was rotated`, ...notes].join('; ') }
       : failed([status, ...notes])
   } catch (error) {
     if (signal.aborted) throw error

@@ -1,4 +1,4 @@
-/** Ends what a role or person signs in with, and the tokens that Vault stores. */
+/** Revokes the login credentials of a role or person, and the tokens that Vault stores. */
 import { randomBytes, randomUUID } from 'node:crypto'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
@@ -18,23 +18,26 @@ import type { Session } from '../../core/entries/find.ts'
 import { withStep } from '../../core/runtime/observer.ts'
 import { isUser, type Login } from './subject.ts'
 
-/** Vault's own limit for a token, which counts where a role sets none. */
+/** Vault's default maximum token TTL in seconds, used when a role does not set one. */
 const DEFAULT_MAX_TTL = 32 * 86_400
 
 export interface Ended {
   readonly secretIds: number
-  /** How long its batch tokens may live on. */
+  /** How long the login's batch tokens can remain valid. */
   readonly lingersMs: number
 }
 
-/** A path that the token has to write for `endLogin`. */
+/** Returns the path, if any, that the token must be able to write for `endLogin` to succeed. */
 export function pathToEnd(login: Login): string[] {
   const { kind, mount, name } = login
   if (kind === 'platform') return []
   return [isUser(login) ? `auth/${mount}/users/${name}` : `auth/${mount}/role/${name}/secret-id-accessor/destroy`]
 }
 
-/** A drill only counts. An administrator has a step of its own, in the scope. A confined token `keepsRoleId`. */
+/**
+ * Revokes a login's credentials, or only counts them in a drill. Administrators are handled by a separate step in the
+ * scope. Set `keepsRoleId` for a confined token, which cannot replace the role ID.
+ */
 export async function endLogin(
   { client, signal }: Session,
   login: Login,
@@ -53,7 +56,8 @@ export async function endLogin(
   const role = await readRole(client, mount, name, signal)
   const lingersMs = role?.['token_type'] === 'batch' ? (Number(role['token_max_ttl']) || DEFAULT_MAX_TTL) * 1000 : 0
   if (role === undefined || kind === 'platform') return { secretIds: 0, lingersMs }
-  // Failed logins lock a role_id. With the old one, a thief or a forgotten process could lock the role again and again.
+  // Replace the role ID, because failed logins lock it. An attacker or a forgotten process with the old ID could
+  // otherwise lock the role repeatedly.
   if (!isDrill && !keepsRoleId) await writeRoleId(client, mount, name, randomUUID(), signal)
   const secretIds = await listSecretIds(client, mount, name, signal)
   if (!isDrill)
@@ -62,8 +66,8 @@ export async function endLogin(
 }
 
 /**
- * Revokes the service tokens that have one of these policies; a drill only counts them. Vault has no list by role, and
- * all AppRole logins share one prefix of leases, so every token is looked up.
+ * Revokes the service tokens that have one of these policies, or only counts them in a drill. Every token must be
+ * looked up, because Vault cannot list tokens by role and all AppRole logins share one lease prefix.
  */
 export async function endTokens(
   { client, observer, signal }: Session,

@@ -1,8 +1,8 @@
 /**
- * `plenum revoke`: denies, ends credentials, rotates, reports. The denial comes first, because it is quick and stops
- * batch tokens too. Each step can be taken twice, so the same call finishes one that was interrupted.
+ * `plenum revoke`: denies access, revokes credentials, rotates secrets and reports. The denial comes first, because it
+ * is fast and also stops batch tokens. Every step is idempotent, so repeating the command finishes an interrupted run.
  *
- * A drill takes the same way, and leaves out every write.
+ * A drill follows the same code path but skips every write.
  */
 import { abridged } from '../../base/text/plural.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
@@ -28,53 +28,60 @@ import { fieldsWithRevokedValues, rememberValues } from './values.ts'
 import { addPending, removePending } from '../../core/credentials/pending-revocations.ts'
 
 export interface RevokeOptions extends Omit<AccessOptions, 'url'> {
-  /** Changes nothing, and asks nothing. Default false. */
+  /** Performs a dry run, with no changes and no confirmation prompt. Default false. */
   readonly isDrill?: boolean | undefined
-  /** Unix ms. Reads are reported from then on. Default: a week ago. */
+  /** Reports reads since this time, in Unix ms. Defaults to one week ago. */
   readonly since?: number | undefined
-  /** Default: the logs of the embedded server, or of the cluster's folder. */
+  /** The audit logs to read. Defaults to the logs of the embedded server, or those in the cluster's folder. */
   readonly auditLogs?: readonly string[] | undefined
 }
 
 interface Closed {
   readonly secretIds: number
   readonly tokens: number
-  /** Unix ms, by Vault's clock. Batch tokens live until then. Undefined if there are none. */
+  /** When the last batch token expires, in Unix ms by Vault's clock. Undefined if there are no batch tokens. */
   readonly batchTokensEndAt: number | undefined
-  /** What this token may not end. The denial holds all the same. */
+  /** The credentials that this token was not allowed to revoke. The policy denial still applies. */
   readonly notEnded: readonly string[]
-  /** In a confined hub: the script that Vault's administrator still has to run. Until then nothing is denied. */
+  /** In a confined hub, the script that a Vault administrator must still run. No access is denied until then. */
   readonly commands?: string
 }
 
 export interface Revoked extends Closed, ReadsFound {
-  /** `pending`: `commands` have to be run, and then the revocation again. */
+  /** `pending` means that an administrator must run `commands`, and then `plenum revoke` must be run again. */
   readonly outcome: 'revoked' | 'drill' | 'pending'
   readonly of: string
   readonly steps: readonly string[]
-  /** What stays open. Each was a warning too. */
+  /** Access that may remain after the revocation. Each item is also reported as a warning. */
   readonly gaps: readonly string[]
-  /** Until credentials and tokens had ended. An estimate in a drill. */
+  /** The time taken to revoke the credentials and tokens. In a drill, this is an estimate. */
   readonly milliseconds: number
   readonly reach: readonly Replacement[]
-  /** The secret IDs that a person may have a copy of. They keep working. Empty for other subjects. */
+  /** The secret IDs that a revoked person may have copied, which remain valid. Empty unless the subject is a person. */
   readonly issued: readonly SuspectSecretId[]
   readonly since: number
 }
 
 export const NOT_REMEMBERED =
-  'this token may not record the revoked values, so only their history keeps an apply from writing them again'
+  'this token is not allowed to record the revoked values, so only the version history prevents `plenum apply` from writing them again'
 const WEEK_MS = 7 * 86_400_000
-/** A drill's reads become about as many writes again, and a write takes about twice as long. */
+/**
+ * Converts a drill's duration into an estimate for a real run, which adds about one write per read, each taking about
+ * twice as long as a read.
+ */
 const DRILL_FACTOR = 3
-/** For a login that was under way, and for the clocks of other nodes. */
+/** Extra time added to the batch token expiry, to allow for logins in progress and for clock skew between nodes. */
 const MARGIN_MS = 60_000
 
-/** Undefined if it was not approved. @throws {CommandError | VaultError} */
+/**
+ * Revokes the project, role, person or entry called `name`. Returns undefined if the user did not approve.
+ * @throws {CommandError | VaultError}
+ */
 export async function revoke(hub: OpenHub, name: string, options: RevokeOptions): Promise<Revoked | undefined> {
   const { isDrill = false, since = Date.now() - WEEK_MS, auditLogs = [], observer } = options
-  if (since > Date.now()) throw wrongCall('--since lies in the future', 'give 7d, or a past date')
-  // A mistyped path is refused before anything is changed.
+  if (since > Date.now())
+    throw wrongCall('--since must not be in the future', 'specify a duration such as 7d, or a past date')
+  // Reject a mistyped log path before anything is changed.
   if (auditLogs.length > 0) findAuditLogs(hub, auditLogs)
   const done = await inSession(hub, options, isDrill ? 'look' : 'change', async (session) => {
     const scope = await readScope(session, name, auditLogs)
@@ -97,7 +104,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
   const { session, scope, result } = done
   const [, revokedProject] = /^project:(.+)/.exec(scope.of) ?? []
   const isPending = result.commands !== undefined
-  // Without the denial, a stolen token would read the new values.
+  // Do not rotate while the denial is pending, because a stolen token could read the new values.
   const reach = await replaceValues(hub, scope.reach, { ...options, isDrill: isDrill || isPending, revokedProject })
   const isFinished =
     !isDrill && !isPending && result.notEnded.length === 0 && reach.every(({ state }) => state !== 'failed')
@@ -111,10 +118,15 @@ async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
   if (!(await rememberValues(session, scope))) return [NOT_REMEMBERED]
   const inForce = await revokedNames(session, 'all')
   const others = await fieldsWithRevokedValues(session, [scope.of, ...inForce])
-  return others.length === 0 ? [] : [`a revoked value is still served as ${abridged(others, 8)}: revoke that too`]
+  return others.length === 0
+    ? []
+    : [`a revoked value is still in use as ${abridged(others, 8)}: revoke those entries too`]
 }
 
-/** `pendingId` is from `addPending`. Without it, `commands` only shows that the administrator is needed. */
+/**
+ * Writes the denials and revokes the credentials in `scope`. `pendingId` comes from `addPending`. Without it, the
+ * returned `commands` only indicate that an administrator is needed and are not meant to be run.
+ */
 export async function close(session: Session, scope: Scope, isDrill: boolean, pendingId = ''): Promise<Closed> {
   const { of, denials, logins, administrator, links } = scope
   const at = await serverTime(session.client, session.signal)
@@ -149,13 +161,16 @@ export async function close(session: Session, scope: Scope, isDrill: boolean, pe
   const tokens = await unlessDenied(() => endTokens(session, ofRoles, isDrill))
   if (tokens === 'hidden') notEnded.push('service tokens')
   if (!isDrill && links !== undefined && (await unlessDenied(() => links.take())) === 'hidden')
-    notEnded.push('one-time links')
+    notEnded.push('invite links')
   if (notEnded.length === 0)
     for (const one of denials) if (one.loses === 'everything') await deny(one, batchTokensEndAt ?? 0)
   return { secretIds, tokens: tokens === 'hidden' ? 0 : tokens, batchTokensEndAt, notEnded }
 }
 
-/** Destroys the secret IDs, and leaves the rest to the administrator unless that is done already. */
+/**
+ * Revokes with a confined token: destroys the secret IDs and returns a script for the administrator, unless that script
+ * has already been run.
+ */
 async function closeConfined(session: Session, scope: Scope, begun: Begun, isDrill: boolean): Promise<Closed> {
   let secretIds = 0
   let lingersMs = 0
@@ -173,16 +188,16 @@ export function closingStepsOf({ hub }: Session, { denials, logins, administrato
   const short = (name: string): string => name.replace(namePrefix(hub), '')
   const ending = ({ kind, name, mount }: Login): string | readonly string[] =>
     ({
-      approle: `end the role_id, secret_ids and service tokens of ${short(name)}, for good`,
-      platform: `end the service tokens of ${short(name)}; only its platform can end what it shows to auth/${mount}`,
-      person: `end the password and the sessions of ${name}, for good`,
+      approle: `permanently revoke the role ID, secret IDs and service tokens of ${short(name)}`,
+      platform: `revoke the service tokens of ${short(name)}; its credential for auth/${mount} can only be revoked on its platform`,
+      person: `permanently revoke the password and sessions of ${name}`,
       administrator: administrator?.says ?? [],
     })[kind]
   return [
     ...denials.map(({ policy, loses }) =>
       loses === 'everything'
-        ? `deny everything to ${short(policy)}: whatever signs in as it STOPS WORKING`
-        : `deny to ${short(policy)} ${abridged(loses.map(titleOf), 8)}: what needs that STOPS WORKING`,
+        ? `deny all access for ${short(policy)}: anything that logs in with this role STOPS WORKING`
+        : `deny ${short(policy)} access to ${abridged(loses.map(titleOf), 8)}: anything that needs this access STOPS WORKING`,
     ),
     ...logins.flatMap(ending),
     ...(links?.says ?? []),
@@ -196,13 +211,13 @@ function stepsOf(session: Session, scope: Scope): string[] {
   return [
     ...(isLeft
       ? [
-          "this token only destroys secret IDs; the rest waits for the commands that it prints for Vault's administrator:",
+          'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:',
         ]
       : []),
     ...closingStepsOf(session, scope),
     ...(rotating.length === 0
       ? []
-      : [`rotate ${abridged(rotating.map(titleOf), 8)}: whoever still uses an old value fails`]),
-    `list the entries within reach (${reach.length}), and who read them`,
+      : [`rotate ${abridged(rotating.map(titleOf), 8)}: anything that still uses an old value will fail`]),
+    `list the exposed entries (${reach.length}) and who read them`,
   ]
 }

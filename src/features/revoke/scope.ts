@@ -1,4 +1,4 @@
-/** Works out what a revocation has to deny, whose credentials it ends, and which entries were within reach. Only reads. */
+/** Determines what a revocation must deny, whose credentials it revokes, and which entries were exposed. Read-only. */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { policiesOfRole } from '../../core/apply/read-access.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -36,28 +36,31 @@ import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 export interface PolicyDenial {
   readonly policy: string
   readonly patterns: readonly string[]
-  /** What its holders lose. */
+  /** The access that tokens with this policy lose. */
   readonly loses: 'everything' | readonly Entry[]
 }
 
 export interface Scope {
   readonly of: string
-  /** The hub's policies when the scope was read. */
+  /** The hub's policies at the time the scope was read. */
   readonly policies: Policies
-  /** The token is confined, so Vault's administrator has to write the denials. */
+  /** Whether the token is confined, so that a Vault administrator must write the denials. */
   readonly needsAdministrator: boolean
   readonly denials: readonly PolicyDenial[]
   readonly logins: readonly Login[]
-  /** Shuts an administrator out. Undefined for anybody else. */
+  /** The step that revokes an administrator's access. Undefined unless the subject is an administrator. */
   readonly administrator: AccessStep | undefined
-  /** Ends the unused one-time links that it made. Undefined if it could make none. */
+  /**
+   * The step that invalidates the unused invite links that the subject created. Undefined if the subject could not
+   * create links.
+   */
   readonly links: AccessStep | undefined
-  /** Whether it could issue secret IDs of other roles. */
+  /** Whether the subject could issue secret IDs for other roles. */
   readonly couldIssue: boolean
   readonly reach: readonly Entry[]
-  /** The entries that are revoked themselves: the named one, or those of the named project. */
+  /** The entries being revoked directly: the named entry, or the entries of the named project. */
   readonly owned: readonly Entry[]
-  /** What stays open, each with what to do about it. */
+  /** Warnings about access that may remain, each with a suggested action. */
   readonly gaps: readonly string[]
 }
 
@@ -73,9 +76,9 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   const all = loginsOf(session, policies, administrators)
   const logins = all.filter(({ policy }) => cut.includes(policy))
   const admin = logins.find(({ kind }) => kind === 'administrator')
-  const shutOut =
+  const adminRevocation =
     admin && administrators !== 'hidden' ? await planShutOut(session, administrators, admin.name, auditLogs) : undefined
-  const gaps = [...(shutOut?.gaps ?? [])]
+  const gaps = [...(adminRevocation?.gaps ?? [])]
   if (administrators === 'hidden' && of.startsWith('person:')) gaps.push(`${notChecked(of)}; ${AS_ADMINISTRATOR}`)
   const rights = new Map<string, Rights>()
   for (const policy of cut) rights.set(policy, await rightsBeside(session, policy, logins, gaps))
@@ -87,10 +90,12 @@ export async function readScope(session: Session, name: string, auditLogs?: read
       !logins.includes(other) &&
       could('update', `auth/${other.mount}/role/${other.name}/secret-id`),
   )
-  // For a person, the report lists the secret IDs themselves.
+  // Skip this warning for a person, because the report lists the affected secret IDs instead.
   if (!logins.some(isUser))
     for (const other of issuable)
-      gaps.push(`it could issue credentials of another role: consider \`plenum revoke ${labelOf(session, other)}\``)
+      gaps.push(
+        `the revoked login could issue credentials for another role: consider running \`plenum revoke ${labelOf(session, other)}\``,
+      )
 
   const [login] = logins
   const links =
@@ -107,7 +112,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
       : undefined
   gaps.push(...(links?.gaps ?? []))
 
-  // An entry whose newest version is deleted still gives its older ones to whoever asks.
+  // Include entries whose latest version is deleted, because their older versions can still be read.
   const inventory = await readInventory(session)
   const entries = inventory.filter(({ stored }) => stored?.versions.some((one) => stateOf(one) === 'kept'))
   const named = cut.length === 0 ? await asStored(session, policies, inventory.filter(owns)) : []
@@ -118,7 +123,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   )
   if (cut.length === 0)
     for (const { entry } of owned.flatMap((one) => copiersOf(session.hub, one)))
-      gaps.push(`${titleOf(entry)} takes a value from it: revoke that too`)
+      gaps.push(`${titleOf(entry)} copies a value from the revoked entry: revoke it too`)
   const denials = [
     ...[...rights].map(
       ([policy, { patterns }]): PolicyDenial => ({
@@ -139,7 +144,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
     ),
     denials,
     logins,
-    administrator: shutOut,
+    administrator: adminRevocation,
     links,
     couldIssue: issuable.length > 0,
     reach,
@@ -148,7 +153,10 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   }
 }
 
-/** The rights of a policy together with all others that its tokens have: a rule of those could be more specific. */
+/**
+ * Returns the combined permissions of a policy and all other policies that its tokens have. The other policies matter
+ * because their rules could be more specific than the denial.
+ */
 async function rightsBeside(
   { client, signal }: Session,
   policy: string,
@@ -161,20 +169,26 @@ async function rightsBeside(
       ? await readUserPolicies(client, login, signal)
       : policiesOfRole((await readRole(client, login.mount, login.name, signal)) ?? {})
     for (const name of held ?? []) if (name !== 'default') names.add(name)
-    // A second run reports the same reach, although the first has taken this policy away.
+    // Always include the administrators' policy, so that a second run reports the same exposed entries after the first
+    // run has removed that policy.
     if (login.kind === 'administrator') names.add(ADMINISTRATORS.policy)
   }
   const texts = []
   for (const name of names) {
     const text = await unlessDenied(() => readPolicy(client, name, signal))
     if (text === 'hidden')
-      gaps.push(`policy ${name} cannot be read, so what it allows is not denied: let an administrator run this`)
+      gaps.push(
+        `policy ${name} cannot be read, so the access that it grants is not denied: ask an administrator to run this command`,
+      )
     else if (text !== undefined) texts.push(text)
   }
   return rightsIn(texts)
 }
 
-/** Adds each path at which Vault has the id: this plenum.yaml may be older or newer than what was applied. */
+/**
+ * Adds every path at which Vault stores the entry's id to its copies, because the local plenum.yaml may be older or
+ * newer than the applied one.
+ */
 function asStored(
   { hub, client, mount, signal }: Session,
   policies: Policies,
@@ -183,7 +197,7 @@ function asStored(
   const folders = [undefined, ...[...policies.keys()].flatMap((name) => folderOfPolicy(hub, name) ?? [])]
   return mapBounded(owned, client.pace, async (entry) => {
     const { kind, id, path, copies = [], declared } = entry
-    // Several teams may each have an entry of the same id that Plenum does not manage.
+    // Match only managed entries, because several teams may each have an unmanaged entry with the same id.
     const isOurs = (stored: Entry['stored']): boolean =>
       declared !== undefined || isMarkedFor(stored?.customMetadata ?? {}, hub.name)
     if (kind === 'secret' || !isOurs(entry.stored)) return entry
@@ -198,7 +212,10 @@ function asStored(
   })
 }
 
-/** Those who manage the entries keep them, because they have to replace the values. */
+/**
+ * Returns the denials that stop Airflow and the services from reading the revoked entries. Roles that manage the
+ * entries keep their access, because they must replace the values.
+ */
 function entryDenials(
   session: Session,
   policies: Policies,
@@ -208,7 +225,10 @@ function entryDenials(
 ): PolicyDenial[] {
   const isLiteral = ({ path }: Entry): boolean => !/\*|\{\{|\$\{|\/\+(?:\/|$)/.test(path)
   for (const entry of owned)
-    if (!isLiteral(entry)) gaps.push(`no policy can name ${titleOf(entry)}, so it is not denied: remove it`)
+    if (!isLiteral(entry))
+      gaps.push(
+        `access to ${titleOf(entry)} cannot be denied, because a policy cannot match its path exactly: remove the entry`,
+      )
   const { hub, target } = session
   const declared = accessOf(hub, target).roles.flatMap(({ name, purpose }) =>
     isReader(purpose) || purpose.kind === 'project' ? name : [],
@@ -230,20 +250,27 @@ async function refuseOwnPolicy(session: Session, denials: readonly PolicyDenial[
   const { policies: own } = await lookupSelf(session.client, session.signal)
   const held = denials.find(({ policy }) => own.includes(policy))
   if (held !== undefined)
-    throw new CommandError('revocation-of-self', `your own token has policy ${held.policy}, and would be locked out`, {
-      hint: "run it with an administrator's token in VAULT_TOKEN; docs/emergency.md says how to get one",
-    })
+    throw new CommandError(
+      'revocation-of-self',
+      `this revocation would lock you out, because your own token has policy ${held.policy}`,
+      {
+        hint: "run this command with an administrator's token in VAULT_TOKEN; see docs/emergency.md for how to get one",
+      },
+    )
 }
 
-/** Whether this token may not write these policies of a confined hub. @throws {CommandError} if the hub is not confined */
+/**
+ * Returns true if the hub is confined and this token cannot write the policies.
+ * @throws {CommandError} if the token cannot write them and the hub is not confined
+ */
 export async function needsAdministrator(session: Session, policies: readonly string[]): Promise<boolean> {
   const [closed] = await notWritable(
     session,
     policies.map((policy) => `sys/policies/acl/${policy}`),
   )
   if (closed === undefined || isConfined(session.target)) return closed !== undefined
-  throw new CommandError('revocation-denied', `this token may not write ${closed}`, {
-    hint: "run it as the hub's operator",
+  throw new CommandError('revocation-denied', `this token is not allowed to write ${closed}`, {
+    hint: "run this command as the hub's operator",
   })
 }
 

@@ -1,10 +1,13 @@
-/** Finds the secret IDs that a revoked person may have a copy of. Only reads. */
+/** Finds the secret IDs that a revoked person may have copied. Read-only. */
 import { type HubSecretId, listHubSecretIds } from '../../core/credentials/secret-ids.ts'
 import type { Session } from '../../core/entries/find.ts'
 import type { Scope } from './scope.ts'
 
 export interface SuspectSecretId extends Pick<HubSecretId, 'role' | 'accessor' | 'createdAt' | 'issuer' | 'machine'> {
-  /** `same-machine`: another login issued it on a machine that the person used. `unknown`: no record names a person. */
+  /**
+   * Why the secret ID is suspect. `same-machine`: another login issued it on a machine that the person used. `unknown`:
+   * no person is recorded as its issuer.
+   */
   readonly why: 'issued' | 'same-machine' | 'unknown'
 }
 
@@ -21,6 +24,6 @@ export async function secretIdsOf(
     if (machine !== undefined && machines.includes(machine)) return listed('same-machine')
     return couldIssue && issuer?.startsWith('person:') !== true ? listed('unknown') : []
   })
-  const gap = `could not check who issued the secret IDs of ${hidden.join(', ')}: this token may not list them`
+  const gap = `could not check who issued the secret IDs of ${hidden.join(', ')}: this token is not allowed to list them`
   return { issued, gaps: hidden.length === 0 ? [] : [gap] }
 }

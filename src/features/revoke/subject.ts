@@ -1,4 +1,4 @@
-/** Finds the project, role, person or entry that a name means. A name that fits two is refused, and never guessed. */
+/** Resolves a name to a project, role, person or entry. An ambiguous name is rejected, never guessed. */
 import {
   accessOf,
   ADMINISTRATORS,
@@ -22,18 +22,21 @@ import { type Administrator, AS_ADMINISTRATOR, notChecked } from '../../core/peo
 import { requireAdministrator } from '../../core/people/for-administrator.ts'
 import type { Policies } from './policies.ts'
 
-/** A role or user that signs in, with the policy that holds its revocation. Every token has it, but an administrator's. */
+/**
+ * A role or user that can log in, and the policy in which its revocation is stored. All of the login's tokens have that
+ * policy, except for an administrator's tokens.
+ */
 export interface Login extends RolePlace {
   readonly kind: 'approle' | 'platform' | 'person' | 'administrator'
   readonly policy: string
 }
 
 export interface Subject {
-  /** `project:trading` */
+  /** The subject as `kind:name`, such as `project:trading`. */
   readonly of: string
-  /** The policies whose holders lose everything. */
+  /** The policies for which all access is denied. */
   readonly cut: readonly string[]
-  /** Whether Airflow and the services lose this entry. */
+  /** Whether Airflow and the services lose access to this entry. */
   readonly owns: (entry: Entry) => boolean
 }
 
@@ -61,21 +64,26 @@ export function loginsOf(session: Session, policies: Policies, administrators: A
   return [...roles.filter(({ policy }) => policies.has(policy)), ...admins, ...persons]
 }
 
-/** A person and an administrator of the same name are one human, and are revoked together. */
+/**
+ * Returns a login's `kind:name` label. A person and an administrator with the same name are the same user, so they
+ * share a label and are revoked together.
+ */
 export function labelOf({ hub }: Session, login: Login): string {
   return isUser(login) ? `person:${login.name}` : `role:${login.name.slice(namePrefix(hub).length)}`
 }
 
-/** Whether `name` is this label, with or without its kind. A role may also have its name in Vault. */
+/**
+ * Whether `name` matches the label `of`, with or without its kind prefix. A role also matches its full name in Vault.
+ */
 export function isCalled({ hub }: Session, of: string, name: string): boolean {
   const bare = of.slice(of.indexOf(':') + 1)
   const names = of.startsWith('role:') ? [of, bare, `${namePrefix(hub)}${bare}`] : [of, bare]
   return names.includes(of.startsWith('person:') ? name.toLowerCase() : name)
 }
 
-/** @throws {CommandError} if there are several */
+/** Rejects a name that matches more than one label. @throws {CommandError} */
 export function requireUnambiguous(labels: readonly string[]): void {
-  if (labels.length > 1) throw wrongCall('this name has several meanings', `write ${visible(labels.join(' or '))}`)
+  if (labels.length > 1) throw wrongCall('the name is ambiguous', `specify ${visible(labels.join(' or '))}`)
 }
 
 /** @throws {CommandError | VaultError} */
@@ -95,25 +103,26 @@ export async function findSubject(
     })),
   ]
   const found = known.filter(({ of }) => isCalled(session, of, name))
-  // A team could otherwise store an entry named `project:<its name>`, and so make that name ambiguous.
+  // A match with a kind prefix takes precedence over entries. Otherwise a team could make its own name ambiguous by
+  // storing an entry called `project:<its name>`.
   const entry = found.length > 0 && name.includes(':') ? undefined : await entryNamed(session, name)
   if (entry !== undefined)
     found.push({ of: `${entry.kind}:${entry.id}`, cut: [], owns: ({ path }) => path === entry.path })
   requireUnambiguous(found.map(({ of }) => of))
   if (found[0] !== undefined) return found[0]
-  // The name is not repeated: in a hurry it may be the leaked value itself.
-  const hint = `give an id of \`plenum list\`, or one of: ${known.map(({ of }) => of).join(', ')}`
+  // Do not echo the name, because a user in a hurry may have pasted the leaked value itself.
+  const hint = `specify an id from \`plenum list\`, or one of: ${known.map(({ of }) => of).join(', ')}`
   const [, person] = /^person:([\w.-]+)$/.exec(name.toLowerCase()) ?? []
   if (person !== undefined && isConfined(session.target))
     await requireAdministrator(session, person, { kind: 'remove' })
   if (administrators === 'hidden' && !isConfined(session.target) && /^(?:person:)?[^:]*$/.test(name))
-    throw new CommandError('people-needs-administrator', notChecked('this'), {
+    throw new CommandError('people-needs-administrator', notChecked('this user'), {
       hint: `${AS_ADMINISTRATOR}; or ${hint}`,
     })
   throw new CommandError(
     'revocation-unknown',
-    `${session.environment} has no project, role, person or entry of this name`,
-    { hint: isConfined(session.target) ? `${hint}; for a person, write person:NAME` : hint },
+    `no project, role, person or entry with this name was found in ${session.environment}`,
+    { hint: isConfined(session.target) ? `${hint}; for a person, use person:NAME` : hint },
   )
 }
 

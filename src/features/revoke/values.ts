@@ -1,4 +1,4 @@
-/** The values of a revoked entry: remembers them, and says where they are still stored. */
+/** Records the values of revoked entries, and finds where those values are still stored. */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
@@ -12,7 +12,10 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { readSecret } from '../../vault/index.ts'
 import type { Scope } from './scope.ts'
 
-/** False if this token may not. @throws {CommandError | VaultError} */
+/**
+ * Records the values of the revoked entries. Returns false if the token is not allowed to.
+ * @throws {CommandError | VaultError}
+ */
 export async function rememberValues(session: Session, { of, owned }: Pick<Scope, 'of' | 'owned'>): Promise<boolean> {
   const versioned = owned.map((entry) => ({
     ...entry,
@@ -22,7 +25,7 @@ export async function rememberValues(session: Session, { of, owned }: Pick<Scope
   return (await unlessDenied(() => recordRevoked(session, versioned))) !== 'hidden'
 }
 
-/** Where the old value stays after Vault has a new one. */
+/** Lists the variables and files that still contain the old value after Vault has a new one. */
 export function sourcesToUpdate(open: OpenHub, entry: Entry): string[] {
   return [...(entry.declared?.fields ?? [])].flatMap(([field, one]) => {
     if (one.kind === 'env')
@@ -32,8 +35,9 @@ export function sourcesToUpdate(open: OpenHub, entry: Entry): string[] {
 }
 
 /**
- * The fields with a revoked value, such as `password of connection broker`, in the entries that this token may read.
- * `except` are revocations, such as `connection:broker` or `project:trading`.
+ * Lists the fields that still contain a revoked value, such as `password of connection broker`, in the entries that
+ * this token can read. `except` lists revocations whose entries to skip, such as `connection:broker` or
+ * `project:trading`.
  * @throws {CommandError | VaultError}
  */
 export async function fieldsWithRevokedValues(session: Session, except: readonly string[] = []): Promise<string[]> {

@@ -1,4 +1,7 @@
-/** A CronJob has its own copy of plenum.yaml. This compares its rotation rules with the catalogs that an apply wrote. */
+/**
+ * Compares a CronJob's rotation rules with the catalogs that the last apply wrote. They can differ because the CronJob
+ * has its own copy of plenum.yaml.
+ */
 import type { Problem } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readCatalog, unlessDenied } from '../../core/apply/index.ts'
@@ -9,16 +12,21 @@ import { listSecrets } from '../../vault/index.ts'
 type Ruled = Pick<CatalogEntry, 'kind' | 'id' | 'rotate'>
 
 const SCHEDULE =
-  'run `plenum rotate --due` with `--schedule kubernetes` again and apply its manifests, or update the claim plenum-hub'
+  'run `plenum rotate --due` with `--schedule kubernetes` again and apply its manifests, or update the plenum-hub volume claim'
 
-/** Undefined if the rules are the same. @throws {VaultError} */
+/**
+ * Returns a problem if the job's rules differ from the applied rules or cannot be compared. Returns undefined if they
+ * match.
+ * @throws {VaultError}
+ */
 export async function outdatedRules({ hub, client, mount, signal }: Session): Promise<Problem | undefined> {
   const names = await unlessDenied(() => listSecrets(client, mount, catalogFolder(hub.name), signal))
   if (names === 'hidden')
     return {
       code: 'job-outdated',
-      message: "cannot tell whether this job's rotation rules are current: its token may not read the hub's catalogs",
-      hint: `\`plenum revoke\` shows whether its role is revoked; if not, ${SCHEDULE}`,
+      message:
+        "cannot check whether this job's rotation rules are up to date: its token is not allowed to read the hub's catalogs",
+      hint: `run \`plenum revoke\` to see whether the job's role is revoked. If it is not, ${SCHEDULE}`,
     }
   const differing: string[] = []
   for (const name of names.filter((one) => !one.endsWith('/'))) {
@@ -29,12 +37,15 @@ export async function outdatedRules({ hub, client, mount, signal }: Session): Pr
   if (differing.length === 0) return undefined
   return {
     code: 'job-outdated',
-    message: `this job's rotation rules differ from the applied ones for ${visible(differing.join(', '))}`,
-    hint: `${SCHEDULE}; if the job's rules are the newer ones, run \`plenum apply\``,
+    message: `this job's rotation rules differ from the applied rules for ${visible(differing.join(', '))}`,
+    hint: `${SCHEDULE}. If the job has the newer rules, run \`plenum apply\` instead`,
   }
 }
 
-/** Leaves a rule's command out, which may have a path of the machine that applied it. */
+/**
+ * Serializes each entry's rule for comparison. Omits the rule's command, which may contain a path specific to the
+ * machine that applied it.
+ */
 function rulesOf(entries: readonly Ruled[]): Map<string, string> {
   return new Map(
     entries.flatMap(({ kind, id, rotate: rule }) =>

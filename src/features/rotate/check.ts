@@ -1,4 +1,6 @@
-/** Tests the values that Vault holds now at their providers, and records the results. Changes nothing at a provider. */
+/**
+ * Tests the current values in Vault against their providers and records the results. Changes nothing at any provider.
+ */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { declaredEntry, type Entry, isLive } from '../../core/entries/entry.ts'
@@ -16,9 +18,9 @@ import { publishRotations } from './publish.ts'
 import { readSubject, ruleOf, type Subject, testAtProvider } from './subject.ts'
 
 export interface CheckOptions extends EntryOptions {
-  /** Ids, or `kind:id`. Default: every entry with a rule. */
+  /** The entries to check, each as an id or as `kind:id`. Defaults to every entry with a rotation rule. */
   readonly names?: readonly string[] | undefined
-  /** By hand: the person has tested the value, and it works. */
+  /** For entries with `by: hand`: the user confirms that they tested the value and that it works. */
   readonly tested?: boolean | undefined
 }
 
@@ -28,11 +30,14 @@ export function checkRotations(hub: OpenHub, options: CheckOptions): Promise<Log
 }
 
 interface How extends Pick<CheckOptions, 'names' | 'tested'> {
-  /** The timer's run, which is repeated every hour and so avoids logins that fail. */
+  /** Set for the timer's hourly run, which avoids logins that are known to fail. */
   readonly isRoutine?: boolean
 }
 
-/** An entry that cannot be tested does not stop the others. @throws {CommandError} for a name without a rule */
+/**
+ * Tests the selected entries. An entry that cannot be tested does not stop the others.
+ * @throws {CommandError} if a named entry has no rotation rule
+ */
 export async function checkRotatedEntries(session: Session, how: How = {}): Promise<LoginCheck[]> {
   const checks: LoginCheck[] = []
   const entries = await chosen(session, how.names)
@@ -44,7 +49,7 @@ export async function checkRotatedEntries(session: Session, how: How = {}): Prom
     })
     checks.push({ kind, id, project, by: rule.by, ...result })
   }
-  // The timer's run publishes all entries at its end.
+  // Skip publishing in a timer run, which publishes all entries when it finishes.
   if (how.isRoutine !== true)
     await publishRotations(
       session,
@@ -63,7 +68,7 @@ export async function markUntested(session: Session, names?: readonly string[]):
   await publishRotations(session, entries)
 }
 
-/** Whether somebody has to act on this result. */
+/** Whether the result requires action from the user. */
 export function needsAction({ status, cause }: LoginCheck): boolean {
   return status !== 'works' && cause !== 'no-provider' && cause !== 'by-hand'
 }
@@ -78,7 +83,8 @@ async function checkOne(
   { by }: RotationRule,
   { tested = false, isRoutine = false }: How,
 ): Promise<Result> {
-  if (by === 'generate') return { status: 'untested', cause: 'no-provider', reason: 'it has no provider', fix: null }
+  if (by === 'generate')
+    return { status: 'untested', cause: 'no-provider', reason: 'it has no provider to test against', fix: null }
   const subject = await readSubject(session, `${declared.kind}:${declared.id}`)
   const { entry } = subject
   const name = nameOf(session, entry)
@@ -102,15 +108,15 @@ async function checkOne(
     await recordLogin(session, entry, result.status)
   } catch (error) {
     const [problem] = describeFailure(error).problems
-    // For a person's confirmation, the record is the only effect.
+    // For `by: hand`, recording the result is the only effect, so failing to record it is an error.
     if (by === 'hand' || !problem?.code.endsWith('-denied')) throw error
     warn(session.observer, `the result for ${name} was not recorded: ${problem.message}`)
   }
   return result
 }
 
-const NOT_REPEATED = 'it failed its last test, which --due does not repeat because failed logins can lock the account'
-/** How early the expiry of a password is reported if no rotation is planned. */
+const NOT_REPEATED = 'it failed its last test, and --due does not retest it because failed logins can lock the account'
+/** How far in advance to report an expiring password when no rotation is scheduled. */
 const NOTICE_MS = 14 * 86_400_000
 
 async function judgeExpiry(session: Session, { entry, rule }: Subject, { at, setting }: Expiry): Promise<Result> {
@@ -127,12 +133,12 @@ async function judgeExpiry(session: Session, { entry, rule }: Subject, { at, set
 }
 
 export function expiringFix(name: string): string {
-  return `extend or remove the limit in the database, then run \`plenum rotate --check ${name}\``
+  return `extend or remove the password expiry in the database, then run \`plenum rotate --check ${name}\``
 }
 
 /**
- * How to get out of a stale login. A user cannot change its own password without the current one, and after a backup was
- * restored no version in Vault may have it.
+ * Returns instructions for fixing a stale login. A database user cannot change its own password without the current
+ * one, and after a restore from backup, no version in Vault may contain the current password.
  */
 export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 'admin'>): string {
   const store = `store the working value with \`plenum set ${name}\` or \`plenum restore ${name} VERSION\``
@@ -140,7 +146,7 @@ export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 
   if (by !== 'postgres' && by !== 'mysql') return `run \`plenum rotate ${name}\`, or ${store}, then ${check}`
   const fix =
     admin === undefined
-      ? `${store}; if nobody has it, set a new password in the database and store that`
+      ? `${store}. If no one knows the password, set a new one in the database and store it`
       : `run \`plenum rotate ${name}\`, or ${store}`
   const block = by === 'postgres' ? 'If VALID UNTIL has passed, extend it' : 'If the account is locked, unlock it'
   return `${fix}. ${block} first. Then ${check}`
@@ -148,18 +154,18 @@ export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 
 
 export function untestedFix(name: string, { by }: Pick<RotationRule, 'by'>): string {
   return by === 'hand'
-    ? `test it at its provider, then run \`plenum rotate --check ${name} --tested\``
+    ? `test the value at its provider, then run \`plenum rotate --check ${name} --tested\``
     : `run \`plenum rotate --check ${name}\``
 }
 
 function byHand({ stored }: Entry, name: string): Result {
   const mark = readLoginMark(stored?.customMetadata ?? {})
   return mark === undefined || (mark.state === 'works' && mark.version === stored?.currentVersion)
-    ? { status: 'untested', cause: 'by-hand', reason: 'it is rotated by hand', fix: null }
+    ? { status: 'untested', cause: 'by-hand', reason: 'it is rotated manually', fix: null }
     : {
         status: 'untested',
         cause: 'unconfirmed',
-        reason: 'it is rotated by hand, and was changed or restored since',
+        reason: 'it is rotated manually, and was changed or restored after its last rotation or test',
         fix: untestedFix(name, { by: 'hand' }),
       }
 }

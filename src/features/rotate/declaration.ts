@@ -1,8 +1,8 @@
 /**
  * Suggests the lines of plenum.yaml that make an entry rotatable. Pure.
  *
- * Invariant: they hold no stored value but `conn_type` and `port`, which cannot be a `prompt`. Every other field is one,
- * because that keeps what Vault has in each environment.
+ * Invariant: the lines contain no stored value except `conn_type` and `port`, which cannot be declared as `prompt`.
+ * Every other field is declared as `prompt`, which preserves the value that Vault has in each environment.
  */
 import { isSecretField } from '../../airflow/index.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
@@ -11,7 +11,7 @@ import { type DeclaredEntry, splitFieldPath, URI_FIELD } from '../../hub/index.t
 type Named = Pick<DeclaredEntry, 'kind' | 'id'> & { readonly declared?: DeclaredEntry | undefined }
 
 export interface Suggestion {
-  /** The lines are the whole declaration. Otherwise they go into the present one. */
+  /** Whether the lines replace the whole declaration. If false, they are added to the existing declaration. */
   readonly isWhole: boolean
   readonly lines: readonly string[]
 }

@@ -1,4 +1,4 @@
-/** What other features use of `rotate`. */
+/** The exports of `rotate` that other features use. */
 export { checkRotatedEntries, markUntested, expiringFix, needsAction, staleFix, untestedFix } from './check.ts'
 export { Journal } from './journal.ts'
 export { orphanFix, rotationsIn } from './list.ts'

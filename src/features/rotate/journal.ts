@@ -1,8 +1,9 @@
 /**
- * Keeps the record and the values of a rotation in Plenum's own folder of Vault, which only the operator reads.
+ * Stores a rotation's record and values in Plenum's own folder in Vault, which only the operator can read.
  *
- * Invariant: one process works on a rotation at a time. It writes its name into the record with check-and-set, again at
- * each stage. Another takes over when that process is gone, or has been silent for longer than a stage can take.
+ * Invariant: only one process works on a rotation at a time. It writes its identity into the record with check-and-set
+ * at every stage. Another process can take over if the holder has exited or has been silent for longer than a stage can
+ * take.
  */
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
@@ -20,7 +21,7 @@ import { type Holder, NEVER_ROTATED, type OpenRotation, parseRecord, type Rotati
 import type { Change } from './model/rotator.ts'
 
 const LEASE_MS = 600_000
-/** The runs of this process that hold a record. */
+/** The ids of the runs in this process that currently hold a rotation record. */
 const running = new Set<string>()
 
 type Named = Pick<Entry, 'kind' | 'id'>
@@ -42,15 +43,18 @@ export class Journal {
     const journal = new Journal(session, entry)
     const read = await unlessDenied(() => readSecret(session.client, session.mount, journal.#path('records')))
     if (read === 'hidden')
-      throw new CommandError('entry-denied', 'this token may not read the records of rotation', {
-        hint: "rotation needs the rights of the hub's operator",
+      throw new CommandError('entry-denied', 'this token is not allowed to read the rotation records', {
+        hint: 'run this command with the `operator` role',
       })
     if ('version' in read) journal.#version = read.version
     if (read.kind === 'found') journal.#record = parseRecord(read.data.reveal()) ?? journal.#unreadable('records')
     return journal
   }
 
-  /** Undefined if this token may not read the record, or if it is damaged. @throws {VaultError} */
+  /**
+   * Reads an entry's rotation record. Returns undefined if the token cannot read it or if it is damaged.
+   * @throws {VaultError}
+   */
   static async peek(session: Session, entry: Named): Promise<RotationRecord | undefined> {
     const path = new Journal(session, entry).#path('records')
     const read = await unlessDenied(() => readSecret(session.client, session.mount, path))
@@ -58,7 +62,11 @@ export class Journal {
     return read.kind === 'found' ? parseRecord(read.data.reveal()) : NEVER_ROTATED
   }
 
-  /** The open rotations of entries that have no rule any more. None if this token may not list them. @throws {VaultError} */
+  /**
+   * Returns the unfinished rotations of entries that no longer have a rule. The list is empty if the token cannot list
+   * the records.
+   * @throws {VaultError}
+   */
   static async orphans(session: Session): Promise<(Named & { record: RotationRecord; open: OpenRotation })[]> {
     const { client, mount, hub, signal } = session
     const folder = `${ownFolder(hub)}/rotation/records`
@@ -76,11 +84,15 @@ export class Journal {
     return found.flat()
   }
 
-  /** A record is stored under its entry's id. A token that may not read it is let through. @throws {CommandError | VaultError} */
+  /**
+   * Fails if the entry has an unfinished rotation, whose record is stored under the entry's current id. Passes if the
+   * token cannot read the record.
+   * @throws {CommandError | VaultError}
+   */
   static async requireFinished(session: Session, entry: Named): Promise<void> {
     if ((await Journal.peek(session, entry))?.open)
       throw new CommandError('rotation-unfinished', `the rotation of ${titleOf(entry)} is unfinished`, {
-        hint: `finish it with \`plenum rotate ${nameOf(session, entry)}\`, or give it up with --abandon`,
+        hint: `finish it with \`plenum rotate ${nameOf(session, entry)}\`, or add --abandon to cancel it`,
       })
   }
 
@@ -88,7 +100,7 @@ export class Journal {
     return this.#record
   }
 
-  /** Runs `work` as the only one, provided that the record is still as it was read. */
+  /** Runs `work` while holding the rotation's lock. Fails if the record has changed since it was read. */
   async holding<T>(work: () => Promise<T>): Promise<T> {
     const { holder } = this.#record
     if (holder !== null && isAtWork(holder)) throw this.#busy(`process ${holder.pid} on ${visible(holder.host)}`)
@@ -115,7 +127,7 @@ export class Journal {
     }
   }
 
-  /** Returns the version that holds them. */
+  /** Stores the old and new values, and returns the version that contains them. */
   async keepValues({ old, next }: Change): Promise<number> {
     const { client, mount } = this.#session
     const path = this.#path('values')
@@ -139,13 +151,13 @@ export class Journal {
     return { old: credential('old'), next: credential('new') }
   }
 
-  /** A failure here must not hide the outcome of the work. */
+  /** Releases the lock. A failure is only a warning, so that it does not hide the outcome of the work. */
   async #release(): Promise<void> {
     try {
       await this.save({ holder: null })
     } catch (error) {
       if (!(error instanceof VaultError || error instanceof CommandError)) throw error
-      warn(this.#session.observer, `the rotation was not released: ${error.message}`)
+      warn(this.#session.observer, `could not release the rotation lock: ${error.message}`)
     }
   }
 
@@ -155,18 +167,22 @@ export class Journal {
 
   #busy(who: string): CommandError {
     return new CommandError('rotation-busy', `${who} is rotating ${titleOf(this.#entry)}`, {
-      hint: 'let it finish; if it has died on another machine, try again in ten minutes',
+      hint: 'wait for that process to finish; if it crashed on another machine, try again in ten minutes',
     })
   }
 
   #unreadable(part: 'records' | 'values'): never {
-    throw new CommandError('rotation-record', `${this.#path(part)} is damaged, or from a later Plenum`, {
-      hint: 'update Plenum, or bring back the version that it wrote there',
-    })
+    throw new CommandError(
+      'rotation-record',
+      `${this.#path(part)} is damaged or was written by a newer version of Plenum`,
+      {
+        hint: 'upgrade Plenum, or restore the last version that Plenum wrote to that path',
+      },
+    )
   }
 }
 
-/** Only a process on this machine can be known to run. */
+/** Whether the holder is known to be running, which can only be confirmed for a process on this machine. */
 export function isRunningHere(holder: Holder): boolean {
   return holder.host === hostname() && isAtWork(holder)
 }

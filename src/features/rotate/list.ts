@@ -1,4 +1,4 @@
-/** Says for each entry with a rule when it is due, and where its rotation stands. Reads no value. */
+/** Reports the due date and rotation state of each entry that has a rotation rule. Reads no values. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { RotationRule } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
@@ -39,7 +39,10 @@ export async function rotationsIn(session: Session): Promise<Rotation[]> {
   return [...rotations, ...(await orphansIn(session))]
 }
 
-/** Nothing continues these rotations, so their old values may stay valid. */
+/**
+ * Returns the unfinished rotations whose rule was removed. They are never resumed, so their old values may remain
+ * valid.
+ */
 export async function orphansIn(session: Session): Promise<Rotation[]> {
   return (await Journal.orphans(session)).map(({ kind, id, record, open }) => ({
     kind,
@@ -56,10 +59,13 @@ export async function orphansIn(session: Session): Promise<Rotation[]> {
 }
 
 export function orphanFix(name: string): string {
-  return `its rule is gone: declare it again and run \`plenum rotate ${name}\`, or end the old value yourself and run \`plenum rotate ${name} --abandon\``
+  return `the rotation rule was removed: declare it again and run \`plenum rotate ${name}\`, or revoke the old value yourself and run \`plenum rotate ${name} --abandon\``
 }
 
-/** A value that was never rotated counts as old as its entry, because later versions may have changed other fields. */
+/**
+ * Returns an entry's rotation state. A value that was never rotated is dated from the entry's first version, because
+ * later versions may have changed only other fields.
+ */
 export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRecord): Rotation {
   const { kind, id, project = '', stored } = entry
   const { by, everyMs } = rule
@@ -85,7 +91,10 @@ export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRec
   }
 }
 
-/** Without reading it, a later version cannot be told from the old value coming back. The next run of the rotation can. */
+/**
+ * Whether the entry or its rule changed after the rotation wrote the new value. Any later version counts, because only
+ * reading it would show whether the old value was restored. The rotation's next run does that.
+ */
 function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): boolean {
   const [written] = open?.written ?? []
   if (open === null || written === undefined) return false
@@ -93,10 +102,15 @@ function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): 
   return !isAsWritten || open.rule !== ruleText(entry.project, rule)
 }
 
-/** One day more than the `--after 7d` of the manual. */
+/**
+ * How long a rotation may wait before it counts as stopped: one day more than the `--after 7d` suggested in the docs.
+ */
 const MAX_WAIT_MS = 8 * 86_400_000
 
-/** A process on another machine may be dead, and tasks may be failing meanwhile, so it does not count as working. */
+/**
+ * Whether an unfinished rotation has stalled. Outside the `wait` stage, a process on another machine does not count as
+ * running, because it may have crashed while tasks are failing.
+ */
 function isStopped({ open, holder }: RotationRecord, { graceMs }: RotationRule): boolean {
   if (open === null) return false
   if (open.stage !== 'wait') return holder === null || !isRunningHere(holder)

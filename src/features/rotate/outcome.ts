@@ -1,4 +1,4 @@
-/** What the operations of rotation take and give. */
+/** The option and result types of the rotation operations. */
 import type { LoginState, RotationRule } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import type { Kind } from '../../core/entries/entry.ts'
@@ -10,54 +10,66 @@ export interface Rotation {
   readonly id: string
   readonly project: string
   readonly by: RotationRule['by']
-  /** ISO 8601. Null if it never was. */
+  /** When the entry was last rotated, in ISO 8601. Null if it has never been rotated. */
   readonly rotatedAt: string | null
-  /** ISO 8601. Null without `every`, or without a value in Vault. */
+  /** When the next rotation is due, in ISO 8601. Null if the rule has no `every` or Vault has no value. */
   readonly dueAt: string | null
   readonly isDue: boolean
-  /** What an unfinished rotation does next. */
+  /** The next stage of an unfinished rotation. */
   readonly stage: Stage | null
-  /** The rotation is unfinished, and no process is known to be working on it or to have a reason to wait. */
+  /**
+   * Whether the rotation has stalled: it is unfinished, and no process is known to be working on it or to have a reason
+   * to wait.
+   */
   readonly isStopped: boolean
-  /** Whether the provider accepted what Vault holds now. Null without a provider, or if never rotated or tested. */
+  /**
+   * Whether the provider accepted the current value in Vault. Null if there is no provider, or the entry was never
+   * rotated or tested.
+   */
   readonly login: LoginState | null
-  /** Vault has no value for the entry, or its rule was deleted while a rotation was open. */
+  /** `value`: Vault has no value for the entry. `rule`: the rule was deleted during a rotation. */
   readonly lacks: 'value' | 'rule' | null
-  /** ISO 8601. When Vault will delete the value, because of `delete_version_after`. */
+  /** When Vault will delete the value because of `delete_version_after`, in ISO 8601. */
   readonly expiresAt?: string
 }
 
 /** The result of testing an entry at its provider. */
 export interface LoginCheck extends Pick<Rotation, 'kind' | 'id' | 'project' | 'by'> {
   readonly status: LoginState
-  /** Why it is untested. `unconfirmed` is `by-hand` for a value that changed after its rotation. */
+  /** Why the entry was not tested. `unconfirmed` means that a manually rotated value changed after its rotation. */
   readonly cause: 'no-provider' | 'by-hand' | 'unconfirmed' | 'unreachable' | 'denied' | 'unreadable' | null
   readonly reason: string | null
   readonly fix: string | null
 }
 
 export interface RotateOptions extends EntryOptions {
-  /** Asked before anything is changed. Default: yes. */
+  /** Asks for approval before anything is changed. If omitted, the rotation is approved. */
   readonly approve?: ((rotation: Rotation, rule: RotationRule | undefined) => Promise<boolean>) | undefined
-  /** Retires the old value so long after Vault got the new one, whoever still uses it. */
+  /** Retires the old value this long after the new value was written to Vault, even if it is still in use. */
   readonly afterMs?: number | undefined
-  /** `due` begins none that is not due. `anew` begins another after it has finished an open one, whose value may have leaked. */
+  /**
+   * `due` starts a rotation only if it is due. `anew` finishes any open rotation and then starts another, because the
+   * open rotation's value may have leaked.
+   */
   readonly begin?: 'due' | 'anew' | undefined
-  /** With teams apart, this project's use of the same database user does not stop the rotation of another's entry. */
+  /**
+   * With `teams: apart`, a revoked project whose use of the same database user must not block rotating another
+   * project's entry.
+   */
   readonly revokedProject?: string | undefined
-  /** Stays until the old value can be retired. */
+  /** Waits until the old value can be retired. */
   readonly wait?: boolean | undefined
-  /** Files and folders of Vault's audit log. Default: where the hub has them. */
+  /** The files and folders of Vault's audit log. Defaults to the hub's own logs. */
   readonly auditLog?: readonly string[] | undefined
-  /** By hand: gives the new value. */
+  /** For `by: hand`: prompts for the new value. */
   readonly value?: ((question: string) => Promise<Sensitive<string>>) | undefined
-  /** By hand: the person has ended the old value at its provider. */
+  /** For `by: hand`: the user confirms that they revoked the old value at its provider. */
   readonly retired?: boolean | undefined
 }
 
 export interface Rotated extends Rotation {
-  /** With `waiting`, Vault has the new value and the old one is still valid. */
+  /** The outcome. `waiting` means that Vault has the new value and the old value is still valid. */
   readonly status: 'rotated' | 'waiting' | 'needs-person' | 'abandoned' | 'unchanged' | 'declined'
-  /** What it waits for, or what the person has to do. */
+  /** What the rotation is waiting for, or what the user must do. */
   readonly notes: readonly string[]
 }

@@ -1,4 +1,4 @@
-/** Keeps the dates and states of rotations current in the index, so that the web UI needs no apply after a rotation. */
+/** Keeps rotation dates and states up to date in the index, so that the web UI reflects a rotation without an apply. */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { declaredEntry, type Entry } from '../../core/entries/entry.ts'
@@ -13,7 +13,7 @@ import { Journal } from './journal.ts'
 import { rotationOf } from './list.ts'
 import { NEVER_ROTATED, type RotationRecord } from './model/record.ts'
 
-/** Undefined without a rule. @throws {VaultError} */
+/** Returns an entry's rotation data for the index, or undefined if it has no rotation rule. @throws {VaultError} */
 export async function indexedRotation(
   session: Session,
   entry: Entry,
@@ -27,7 +27,10 @@ export async function indexedRotation(
   return { by: rule.by, field: rule.field, everyMs: rule.everyMs, state }
 }
 
-/** For a token that may not read the record, such as a team's pipeline: what the earlier index still proves. */
+/**
+ * Derives the rotation state from the previous index, if that is still reliable. Used when the token cannot read the
+ * rotation record, as in a team's pipeline.
+ */
 function carriedState(entry: Entry, rule: RotationRule, before: IndexedEntry | undefined): RotationState | undefined {
   const { by, field, state } = before?.rotation ?? {}
   if (state === undefined || by !== rule.by || field !== rule.field) return undefined
@@ -44,14 +47,14 @@ function stateOf(entry: Entry, rule: RotationRule, record: RotationRecord, check
 }
 
 /**
- * Replaces the rows of those of these entries that have a rule, in the indexes that exist and that the token may write.
- * Never throws.
+ * Updates the index rows of the given entries that have a rotation rule. Only existing indexes that the token can write
+ * are updated. Never throws.
  */
 export async function publishRotations(session: Session, entries: readonly DeclaredEntry[]): Promise<void> {
   const ruled = entries.filter(({ rotate }) => rotate !== undefined)
   const byIndex = groupBy(ruled, ({ project }) => vaultNameOf(session.hub, project))
   if (byIndex.size === 0 || session.signal.aborted) return
-  await orWarn(session, 'the state of rotations', async () => {
+  await orWarn(session, 'the rotation status', async () => {
     for (const name of await mayPublish(session, [...byIndex.keys()]))
       await unlessDenied(async () =>
         updateIndex(
@@ -63,7 +66,10 @@ export async function publishRotations(session: Session, entries: readonly Decla
   })
 }
 
-/** An entry without a row gets none, because a row without `uses` says that no DAG uses it. */
+/**
+ * Returns the index with updated rotation data. Never adds a row, because a row without `uses` would mean that no DAG
+ * uses the entry.
+ */
 async function withRotations(
   session: Session,
   index: WholeIndex,
@@ -77,7 +83,7 @@ async function withRotations(
     if (row === undefined || stored === 'hidden') return
     const entry = declaredEntry(declared, stored)
     const newest = await newestOf(session, entry, row.newest)
-    // The copies were checked against the earlier version.
+    // Drop `staleCopies` if the version changed, because the copies were checked against the previous version.
     const staleCopies = newest?.version === row.newest?.version ? row.staleCopies : undefined
     rows.set(row.path, { ...row, newest, staleCopies, rotation: await indexedRotation(session, entry, row) })
   })

@@ -1,4 +1,4 @@
-/** Rotates one entry or all that are due, goes on with what is unfinished, or gives it up. */
+/** Rotates one entry or all entries that are due, and resumes or abandons unfinished rotations. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { titleOf } from '../../core/entries/entry.ts'
 import { findEntry, inSession, nameOf, parseName, type Session } from '../../core/entries/find.ts'
@@ -28,14 +28,14 @@ const ABANDONED: Halt = {
 }
 const DECLINED: Halt = { status: 'declined', notes: [] }
 
-/** Goes on with the entry's open rotation, or begins one. @throws {CommandError | VaultError} */
+/** Resumes the entry's unfinished rotation, or starts a new one. @throws {CommandError | VaultError} */
 export function rotateEntry(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
   return inSession(hub, options, 'change', (session) =>
     publishing(session, name, () => rotateIn(session, name, options)),
   )
 }
 
-/** A rotation that failed has a state too. */
+/** Runs `work` and then publishes the rotation's state to the index, even if the rotation failed. */
 async function publishing(session: Session, name: string, work: () => Promise<Rotated>): Promise<Rotated> {
   const { kind, id } = parseName(name)
   const named = session.hub.entries.filter((one) => one.id === id && one.kind === (kind ?? one.kind))
@@ -61,7 +61,7 @@ function rotateIn(session: Session, name: string, options: RotateOptions): Promi
     if ((await approve?.(rotation, subject.rule)) === false) return DECLINED
     const stages = new Stages(session, subject, journal, options)
     if (isOpen) {
-      const halt = await patiently(await stages.goOn(), stages, options)
+      const halt = await patiently(await stages.resume(), stages, options)
       if (halt.status !== 'rotated' || begin !== 'anew') return halt
     }
     return patiently(await stages.begin(), stages, options)
@@ -71,22 +71,31 @@ function rotateIn(session: Session, name: string, options: RotateOptions): Promi
 export interface RotatedDue {
   readonly rotations: readonly Rotated[]
   readonly errors: readonly Problem[]
-  /** The tests of the entries that have a provider, and of those by hand that were changed outside a rotation. */
+  /**
+   * The test results for entries that have a provider, and for manually rotated entries that were changed outside a
+   * rotation.
+   */
   readonly checks: readonly LoginCheck[]
-  /** Something failed, needs a person, or has waited until it is due again. */
+  /** Whether a rotation failed, needs manual action, or has been waiting so long that it is due again. */
   readonly needsAttention: boolean
 }
 
-/** Uses the timer's own login where this machine has it. One that fails holds up no other. */
+/**
+ * Rotates all due entries, using the timer's own login if this machine has it. A failed rotation does not stop the
+ * others.
+ */
 export function rotateDue(hub: OpenHub, options: RotateOptions): Promise<RotatedDue> {
   return inSession(hub, options, 'change', (session) => rotateDueIn(session, options), 'rotate')
 }
 
-const OUTDATED_POLICY = "the operator's next `plenum apply` gives the rotation timer access to new rules"
+const OUTDATED_POLICY = 'run `plenum apply` as the operator to give the rotation timer access to entries with new rules'
 const REVOKED =
-  "the timer's role has lost its access, as after `plenum revoke rotate`: `plenum revoke` lists what is revoked, and --lift undoes it"
+  "the timer's role has lost its access, possibly through `plenum revoke rotate`: run `plenum revoke` to list the revocations, and undo one with --lift"
 
-/** The timer's policy always covers the records of rotations, whatever rules it was written for. */
+/**
+ * Returns the hint for a timer that was denied access. The timer's policy always covers the rotation records, even if
+ * it is outdated, so an unreadable record suggests that the role was revoked.
+ */
 async function deniedTimerHint(session: Session, entry: Pick<Rotation, 'kind' | 'id'>): Promise<string> {
   return (await Journal.peek(session, entry)) === undefined ? REVOKED : OUTDATED_POLICY
 }
@@ -105,7 +114,8 @@ async function rotateDueIn(session: Session, options: RotateOptions): Promise<Ro
     } catch (error) {
       const { problems, status } = describeFailure(error)
       if (options.signal.aborted || status === 2) throw error
-      // Why a rotation was refused may also end the present login, and the monitor has to learn that.
+      // Whatever made the provider refuse the rotation may also break the current login, so test it and let the monitor
+      // see the result.
       const isRefused = problems.some(({ code }) => code === 'rotation-provider')
       if (isRefused && (await Journal.peek(session, { kind, id }))?.open === null) toTest.push(`${kind}:${id}`)
       for (const one of problems)
@@ -122,14 +132,17 @@ async function rotateDueIn(session: Session, options: RotateOptions): Promise<Ro
   return { rotations, errors, checks, needsAttention: isStuck || errors.length > 0 || checks.some(needsAction) }
 }
 
-/** Gives an open rotation up, if the provider accepts what the entry holds. @throws {CommandError | VaultError} */
+/**
+ * Abandons an unfinished rotation, provided that the provider accepts the entry's current value.
+ * @throws {CommandError | VaultError}
+ */
 export function abandonRotation(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
   return inSession(hub, options, 'change', (session) =>
     publishing(session, name, () => abandonIn(session, name, options)),
   )
 }
 
-/** Without a rule, nothing can be tested. */
+/** Abandons a rotation whose rule was removed. The value is not tested, because that requires a rule. */
 async function abandonOrphan(session: Session, orphan: Rotation, { approve }: RotateOptions): Promise<Rotated> {
   const journal = await Journal.read(session, orphan)
   if ((await approve?.(orphan, undefined)) === false) return { ...orphan, ...DECLINED }
@@ -162,7 +175,7 @@ async function patiently(first: Halt, stages: Stages, { wait, signal, observer }
   let halt = first
   for (let pause = 500; halt.status === 'waiting'; pause = Math.min(pause * 1.3, 60_000)) {
     await sleep(pause, undefined, { signal }).finally(() => signal.throwIfAborted())
-    halt = await stages.goOn()
+    halt = await stages.resume()
   }
   return halt
 }
@@ -186,7 +199,7 @@ async function withRotation(
       if (stage !== undefined && stage !== stageBefore)
         warn(
           session.observer,
-          `the rotation of ${titleOf(entry)} stopped at the stage ${stage}, so its ${visible(rule.field)} may have changed already`,
+          `the rotation of ${titleOf(entry)} stopped at stage ${stage}, so its ${visible(rule.field)} may already have changed`,
           `fix the error, then continue with \`plenum rotate ${nameOf(session, entry)}\``,
         )
       throw error
@@ -194,8 +207,8 @@ async function withRotation(
     throw new CommandError('rotation-provider', `${titleOf(entry)}: ${error.message}`, {
       hint:
         stage === undefined
-          ? `${error instanceof UnchangedError ? 'the old password still works' : 'nothing was changed'}; ${error instanceof BlockedError ? error.fix : 'fix that'}, and try again`
-          : `Vault keeps both values: \`plenum rotate ${nameOf(session, entry)}\` continues at the stage ${stage}, and --abandon gives up`,
+          ? `${error instanceof UnchangedError ? 'the old password still works' : 'nothing was changed'}; ${error instanceof BlockedError ? error.fix : 'fix the error'}, and try again`
+          : `both values are stored in Vault: run \`plenum rotate ${nameOf(session, entry)}\` to resume at stage ${stage}, or add --abandon to cancel the rotation`,
     })
   }
 }

@@ -1,4 +1,4 @@
-/** Refuses to change the password of a database user that something else in the hub logs in with. */
+/** Prevents changing the password of a database user that another entry or setting in the hub also uses. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { plural } from '../../base/text/plural.ts'
@@ -20,8 +20,9 @@ interface Other {
 }
 
 /**
- * Returns what the user should know. The entries of `revokedProject` do not count for another team's rotation: it could
- * otherwise keep a password that was shared with it alive, by storing it in an entry of its own.
+ * Fails if the database user is shared, and otherwise returns notes for the user. Entries of `revokedProject` are
+ * ignored when rotating another team's entry. Otherwise the revoked team could block the rotation of a password shared
+ * with it by storing that password in its own entry.
  * @throws {ProviderError | CommandError | VaultError}
  */
 export async function requireOwnUser(session: Session, subject: Subject, revokedProject?: string): Promise<string[]> {
@@ -41,7 +42,7 @@ export async function requireOwnUser(session: Session, subject: Subject, revoked
     found.flatMap(({ title, verdicts }) => (verdicts.includes(verdict) ? title : [])).join(', ')
   if (titles('same') !== '')
     throw new ProviderError(
-      `a new password would lock out what logs in with the same host and user: ${titles('same')}. Give each a database user of its own`,
+      `changing the password would also lock out ${titles('same')} (same host and user). Give each its own database user`,
     )
   return [
     ...(titles('maybe') === ''
@@ -50,12 +51,12 @@ export async function requireOwnUser(session: Session, subject: Subject, revoked
     ...(unread === 0
       ? []
       : [
-          `not searched for the same database user, because this login may not read them: ${plural(unread, 'other value')}`,
+          `${plural(unread, 'other value')} could not be checked for the same database user, because this login does not have read access`,
         ]),
   ]
 }
 
-/** Fails if an entry that probably holds a database login cannot be read. */
+/** Reads the hub's other entries. Fails if an entry that probably contains a database login cannot be read. */
 async function readOthers(
   session: Session,
   { entry: own }: Subject,
@@ -82,15 +83,15 @@ async function readOthers(
   if (needed !== undefined)
     throw new CommandError(
       'entry-denied',
-      `this token may not read ${titleOf(needed)}, which may use the same database user as ${titleOf(own)}`,
+      `this token is not allowed to read ${titleOf(needed)}, which may use the same database user as ${titleOf(own)}`,
       {
-        hint: "use the `operator` role; the operator's next `plenum apply` also updates the rotation timer's policy",
+        hint: "use the `operator` role; to update the rotation timer's policy, run `plenum apply` as the operator",
       },
     )
   return { others: others.flat(), unread: hidden.length }
 }
 
-/** Airflow's own database URLs, where they are in the environment or the hub's env files. */
+/** Returns Airflow's own database URLs, if they are set in the environment or in the hub's env files. */
 function airflowSettings({ hub, env, files }: Session): Other[] {
   const layers = readEnvLayers(hub.envFiles, env, files)
   return DATABASE_OPTIONS.flatMap((option) => {

@@ -1,8 +1,8 @@
 /**
- * Takes one rotation as far as it can go now: make > set > test > write > wait > retire.
+ * Advances one rotation as far as currently possible through its stages: make > set > test > write > wait > retire.
  *
- * Invariant: Vault has the new value before the provider sees it, and the old one is retired only while the entry holds
- * the new one.
+ * Invariant: the new value is stored in Vault before the provider sees it, and the old value is retired only while the
+ * entry contains the new one.
  */
 import { randomBytes } from 'node:crypto'
 import { generateValue } from '../../core/apply/index.ts'
@@ -34,7 +34,7 @@ import { requireOwnUser } from './shared-user.ts'
 
 export type Halt = Pick<Rotated, 'status' | 'notes'>
 
-/** The database user stays the same, so its old password ended when the new one was set. */
+/** Whether the database user stays the same, in which case setting the new password invalidates the old one. */
 const isInPlace = ({ old, next }: Change): boolean => old.login !== '' && old.login === next.login
 
 export class Stages {
@@ -42,7 +42,7 @@ export class Stages {
   readonly #subject: Subject
   readonly #journal: Journal
   readonly #options: RotateOptions
-  /** What this run's checks found, short of a refusal. */
+  /** Warnings from this run's checks that do not block the rotation. */
   readonly #caveats = new Set<string>()
 
   constructor(session: Session, subject: Subject, journal: Journal, options: RotateOptions) {
@@ -58,10 +58,13 @@ export class Stages {
     const rotator = await rotatorOf(this.#session, subject)
     const shared = await requireOwnUser(this.#session, subject, this.#options.revokedProject)
     const { login, notes = [], policy } = await this.#check(subject, rotator)
-    const value = await this.#make(policy)
-    if (value === undefined) return this.#askPerson('make a new value at its provider, and enter it with', '')
+    const value = await this.#newValue(policy)
+    if (value === undefined) return this.#needsManualStep('create a new value at the provider, then enter it with', '')
     if (value.reveal() === '' || isSame(value, old.value))
-      throw badValue('this is no new value', 'make another one at its provider')
+      throw badValue(
+        'the new value is empty or the same as the current value',
+        'create a different value at the provider',
+      )
     const next = { login, value }
     await this.#journal.holding(async () => {
       const values = await this.#journal.keepValues({ old, next })
@@ -71,10 +74,13 @@ export class Stages {
       await this.#work()
     })
     for (const note of [...notes, ...shared]) this.#caveats.add(note)
-    return this.goOn()
+    return this.resume()
   }
 
-  /** Chooses the user who gets the new value. A leaked password is replaced even if the idle user cannot take over. */
+  /**
+   * Chooses the user that gets the new value. In an emergency, a leaked password is changed in place if the idle user
+   * cannot take over.
+   */
   async #check(subject: Subject, rotator: Rotator): Promise<Partial<Preflight> & { login: string }> {
     const { current: old, rule } = subject
     const isEmergency = this.#options.begin === 'anew'
@@ -84,36 +90,39 @@ export class Stages {
     try {
       return await check(idle ?? old.login)
     } catch (error) {
-      // With an admin, the login that was rejected is the admin's.
+      // With an admin, the rejected login is the admin's, so the entry is marked stale only when there is no admin.
       if (rule.admin === undefined) return this.#failStale(this.#session, subject, error)
       const isRefusal = error instanceof ProviderError && !(error instanceof RejectedError)
       if (!isEmergency || idle === undefined || !isRefusal) throw error
       const checked = await check(old.login)
-      const note = `${visible(old.login)} got the new password itself, because ${visible(idle)} cannot take over: ${error.message}`
+      const note = `the password of ${visible(old.login)} was changed in place, because ${visible(idle)} cannot take over: ${error.message}`
       return { ...checked, notes: [...(checked.notes ?? []), note] }
     }
   }
 
-  /** Waiting changes nothing, so it keeps nobody else out. */
-  async goOn(): Promise<Halt> {
+  /** Resumes the rotation. The `wait` stage changes nothing, so it does not hold the lock. */
+  async resume(): Promise<Halt> {
     const journal = this.#journal
     for (let { open } = journal.record; open !== null; { open } = journal.record) {
       const halt = open.stage === 'wait' ? await this.#wait(open) : undefined
       if (halt !== undefined) {
-        // Clears the name of a process that died just as the waiting began.
+        // Release the lock of a process that died just as the `wait` stage began.
         const { holder } = journal.record
         if (holder !== null && !isAtWork(holder)) await journal.holding(async () => undefined)
         return { ...halt, notes: [...halt.notes, ...this.#caveats] }
       }
       await journal.holding(async () => {
-        if (open?.stage === 'wait') await this.#reach(open, 'retire')
+        if (open?.stage === 'wait') await this.#advanceTo(open, 'retire')
         await this.#work()
       })
     }
     return { status: 'rotated', notes: [...this.#caveats] }
   }
 
-  /** Goes on to the end, or to the stage `wait`. Ctrl-C does not stop it, because one user's tasks fail until `write`. */
+  /**
+   * Runs the stages until the rotation finishes or reaches `wait`. Ctrl-C is ignored, because with a single database
+   * user, tasks fail until `write` completes.
+   */
   async #work(): Promise<void> {
     await withStep(this.#session.observer, 'rotate', async (onProgress) => {
       for (
@@ -122,40 +131,44 @@ export class Stages {
         { open } = this.#journal.record
       ) {
         onProgress(STAGES.indexOf(open.stage), STAGES.length)
-        await this.#take(open, { ...this.#session, signal: new AbortController().signal })
+        await this.#runStage(open, { ...this.#session, signal: new AbortController().signal })
       }
     })
   }
 
-  async #take(open: OpenRotation, session: Session): Promise<void> {
-    const { subject, change } = await this.#look(open, session)
+  async #runStage(open: OpenRotation, session: Session): Promise<void> {
+    const { subject, change } = await this.#readState(open, session)
     const rotator = await rotatorOf(session, subject)
     if (open.stage === 'set') {
-      // The record stays behind if the entry is renamed before the rotation is finished, and this mark does not.
+      // Mark the entry itself as untested: if it is renamed before the rotation finishes, this mark moves with it, but
+      // the rotation record does not.
       if (rotator.set !== undefined) await recordLogin(session, subject.entry, 'untested')
       await this.#set(session, subject, rotator, change)
-      return this.#reach(open, 'test')
+      return this.#advanceTo(open, 'test')
     }
     if (open.stage === 'write') {
       const written = await writeNew(session, subject, change)
       await recordLogin(session, subject.entry, 'works', written[0]?.version)
       const hasOld = (rotator.retire !== undefined && !isInPlace(change)) || subject.rule.by === 'hand'
-      return this.#reach({ ...open, written }, hasOld ? 'wait' : 'retire')
+      return this.#advanceTo({ ...open, written }, hasOld ? 'wait' : 'retire')
     }
-    // Days may lie between the first test and the end of the old value.
+    // The new value is tested again before `retire`, because days may have passed since the first test.
     await rotator
       .test?.(change.next)
       .catch((error: unknown) =>
         open.stage === 'retire' ? this.#failStale(session, subject, error) : Promise.reject(error),
       )
-    if (open.stage === 'test') return this.#reach(open, 'write')
+    if (open.stage === 'test') return this.#advanceTo(open, 'write')
     await recordLogin(session, subject.entry, 'works')
     await rotator.retire?.(change)
     for (const note of (await rotator.confirmRetired?.(change)) ?? []) this.#caveats.add(note)
     return this.#journal.save({ open: null, rotatedAt: open.written[0]?.at ?? Date.now() })
   }
 
-  /** A refused value is dropped, because the provider may refuse it again on every later run. */
+  /**
+   * Sets the new value at the provider. A rejected value is discarded, because the provider might reject it again on
+   * every retry.
+   */
   async #set(session: Session, { entry }: Subject, rotator: Rotator, change: Change): Promise<void> {
     try {
       await rotator.set?.(change)
@@ -168,14 +181,17 @@ export class Stages {
     }
   }
 
-  /** Rethrows the error of a login with what the entry holds, and records a rejection. */
+  /**
+   * Rethrows an error from logging in with the entry's current value, first marking the entry stale if the provider
+   * rejected the value.
+   */
   async #failStale(session: Session, { entry }: Subject, error: unknown): Promise<never> {
     if (error instanceof RejectedError) await recordLogin(session, entry, 'stale')
     throw error
   }
 
   async #wait(open: OpenRotation): Promise<Halt | undefined> {
-    const { subject, change } = await this.#look(open, this.#session)
+    const { subject, change } = await this.#readState(open, this.#session)
     const { by, graceMs } = subject.rule
     const confirmed = versionOf(subject.entry)
     if (confirmed !== (open.confirmed ?? open.written[0]?.version))
@@ -185,11 +201,15 @@ export class Stages {
     const oldSince = this.#journal.record.rotatedAt ?? 0
     const notes = await reasonsToWait(this.#session, { open, graceMs, oldSince, sessions }, this.#options)
     if (notes.length > 0) return { status: 'waiting', notes }
-    return by === 'hand' ? this.#askPerson('end the old value at its provider, and then run', ' --retired') : undefined
+    return by === 'hand'
+      ? this.#needsManualStep('revoke the old value at the provider, then run', ' --retired')
+      : undefined
   }
 
-  /** Refuses to go on over what somebody has changed since the last stage. */
-  async #look(open: OpenRotation, session: Session): Promise<{ subject: Subject; change: Change }> {
+  /**
+   * Rereads the entry and the rotation's values. Fails if the rule or the value has been changed since the last stage.
+   */
+  async #readState(open: OpenRotation, session: Session): Promise<{ subject: Subject; change: Change }> {
     const subject = await this.#readAgain(session)
     if (open.rule !== this.#ruleText()) throw changedMeanwhile(session, subject.entry, 'rule')
     const change = await this.#journal.values(open.values)
@@ -198,7 +218,7 @@ export class Stages {
     throw changedMeanwhile(session, subject.entry, 'value')
   }
 
-  async #make(policy: PasswordPolicy | undefined): Promise<Sensitive<string> | undefined> {
+  async #newValue(policy: PasswordPolicy | undefined): Promise<Sensitive<string> | undefined> {
     const { entry, rule, content } = this.#subject
     if (rule.by === 'hand') {
       const value = await this.#options.value?.(`new ${visible(rule.field)} of ${titleOf(entry)}`)
@@ -213,7 +233,7 @@ export class Stages {
     return fittingValue(policy, () => generateValue(isDefault ? widened(recipe, policy) : recipe, randomBytes))
   }
 
-  #reach(open: OpenRotation, stage: Stage): Promise<void> {
+  #advanceTo(open: OpenRotation, stage: Stage): Promise<void> {
     return this.#journal.save({ open: { ...open, stage, since: Date.now() } })
   }
 
@@ -225,7 +245,7 @@ export class Stages {
     return ruleText(this.#subject.entry.project, this.#subject.rule)
   }
 
-  #askPerson(what: string, flag: string): Halt {
+  #needsManualStep(what: string, flag: string): Halt {
     return {
       status: 'needs-person',
       notes: [`${what} \`plenum rotate ${nameOf(this.#session, this.#subject.entry)}${flag}\``],

@@ -1,4 +1,4 @@
-/** Says why the old value cannot be retired yet. What is not known counts as a reason. */
+/** Reports why the old value cannot be retired yet. Missing information also counts as a reason. */
 import { type AuditRecord, lossesOf, readAuditLogs, Timeline } from '../../core/audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -12,12 +12,15 @@ import type { OpenRotation } from './model/record.ts'
 interface Waiting {
   readonly open: OpenRotation
   readonly graceMs: number
-  /** When Vault got the old value, or 0. */
+  /** When the old value was written to Vault, or 0 if unknown. */
   readonly oldSince: number
   readonly sessions: () => Promise<number>
 }
 
-/** Empty when it can. The log comes last, because it may be long. */
+/**
+ * Returns the reasons to wait, or an empty list if the old value can be retired. The audit log is checked last, because
+ * it may be large.
+ */
 export async function reasonsToWait(
   session: Session,
   { open, graceMs, oldSince, sessions }: Waiting,
@@ -26,7 +29,7 @@ export async function reasonsToWait(
   const waited = Math.max(0, Date.now() - open.since)
   if (waited >= afterMs) return []
   if (waited < graceMs)
-    return [`its time of grace lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
+    return [`the grace period lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
   const count = await sessions()
   if (count > 0) return [`the old user has ${plural(count, 'open session')}`]
   const { logs, writers } = await openAuditLogs(session, auditLog, session.signal)
@@ -44,9 +47,10 @@ export async function reasonsToWait(
     losses.push(...lossesOf([log], (await readAuditLogs([log], see, { signal: session.signal })).damaged))
   }
   if (writers.isActiveOnly) losses.push(...timeline.gaps(writers, oldSince).map(({ text }) => text))
-  if (losses.length > 0) return losses.map((loss) => `its readers are not known: ${loss}`)
+  if (losses.length > 0) return losses.map((loss) => `cannot determine which clients still use the old value: ${loss}`)
   const behind = !writers.isActiveOnly && writers.missing > 0 ? undefined : readers.behind()
   return behind?.map((reader) => `${visible(reader)} has not read the new value`) ?? [NO_LOG]
 }
 
-const NO_LOG = 'its readers are not known without the present audit log of each node (--audit-log)'
+const NO_LOG =
+  'cannot determine which clients still use the old value without the current audit log of every node (--audit-log)'

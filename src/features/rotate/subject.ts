@@ -1,4 +1,4 @@
-/** The entry that is rotated, as Vault has it now: its credential, its provider, and how it gets a new value. */
+/** Reads the entry being rotated from Vault, finds its credential and provider, and writes its new value. */
 import { syncCopies } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
@@ -46,16 +46,16 @@ export async function ruleOf(session: Session, entry: Entry): Promise<RotationRu
   const where = place && `${place.keys.join('.')} in ${shown(place.file)}`
   const action =
     where === undefined
-      ? `declare it in a project, under ${entry.kind}s:`
+      ? `declare the entry in a project, under ${entry.kind}s:`
       : isWhole
         ? `replace ${where} with:`
         : `set these keys of ${where}:`
   const hint = [
     action,
     ...lines.map((line) => `  ${line}`),
-    'then run `plenum apply`, and this command again; a `prompt` keeps the value that Vault has',
+    'then run `plenum apply` and repeat this command; `prompt` fields keep their current values in Vault',
     ...(session.hub.environments.size > 1
-      ? ['other environments may have other fields or ports: read `plenum plan -e NAME` before you apply there']
+      ? ['other environments may have different fields or ports: check `plenum plan -e NAME` before you apply to them']
       : []),
   ]
   throw new CommandError('rotation-no-rule', `${titleOf(entry)} has no rotation rule`, {
@@ -63,7 +63,10 @@ export async function ruleOf(session: Session, entry: Entry): Promise<RotationRu
   })
 }
 
-/** Tests a credential without the admin, which the caller may not be allowed to read. @throws {ProviderError} */
+/**
+ * Tests the entry's credential without using the admin connection, which the caller may not be allowed to read.
+ * @throws {ProviderError}
+ */
 export async function testAtProvider(
   session: Session,
   subject: Subject,
@@ -86,9 +89,9 @@ export async function rotatorOf(session: Session, { entry, rule, content }: Subj
       PLENUM_ROTATE_ENV: session.environment,
     })
   const adminEntry = admin === undefined ? undefined : await findEntry(session, `connection:${admin}`)
-  // Any project could claim an entry that none declares.
+  // Require a declared admin connection, because any project could claim an undeclared entry.
   if (adminEntry !== undefined && adminEntry.declared === undefined)
-    throw new ProviderError('its admin is not declared')
+    throw new ProviderError('the admin connection is not declared in plenum.yaml')
   const adminFields = adminEntry && textsOf(await readWhole(session, adminEntry))
   return databaseRotator({ kind: by, connection: textsOf(content), admin: adminFields, users })
 }
@@ -99,11 +102,14 @@ export function holds({ current }: Subject, { login, value }: Credential): boole
 
 export function changedMeanwhile(session: Session, entry: Entry, what: 'value' | 'rule'): CommandError {
   return new CommandError('rotation-changed', `the ${what} of ${titleOf(entry)} was changed during its rotation`, {
-    hint: `take that change back, or keep it with \`plenum rotate ${nameOf(session, entry)} --abandon\``,
+    hint: `undo that change, or keep it by running \`plenum rotate ${nameOf(session, entry)} --abandon\``,
   })
 }
 
-/** Gives the entry and its copies the new value, as far as they lack it. @throws {CommandError | VaultError} */
+/**
+ * Writes the new value to the entry and its copies, skipping any that already have it.
+ * @throws {CommandError | VaultError}
+ */
 export async function writeNew(session: Session, subject: Subject, { next }: Change): Promise<Written[]> {
   const { client, mount, hub } = session
   const { content, rule } = subject
@@ -116,7 +122,7 @@ export async function writeNew(session: Session, subject: Subject, { next }: Cha
     if (changed.unfinished.length > 0) throw unfinished(changed.unfinished.join('; '))
   }
   const left = await syncCopies(authoredMount(session, client), hub.name, entry)
-  if (left.length > 0) throw unfinished(`somebody else wrote ${left.join(', ')}`)
+  if (left.length > 0) throw unfinished(`someone else wrote to ${left.join(', ')}`)
   return Promise.all(
     [entry.path, ...(entry.copies ?? [])].map(async (path) => {
       const newest = (await readSecretVersions(client, mount, path))?.versions.at(-1)
@@ -126,7 +132,10 @@ export async function writeNew(session: Session, subject: Subject, { next }: Cha
   )
 }
 
-/** A run that ended between its write and its mark has left a version that looks like somebody else's. */
+/**
+ * Adds the mark that an interrupted run did not get to write. Without it, the version that the run wrote would look
+ * like a change made outside Plenum.
+ */
 async function finishMark(session: Session, { entry, content }: Subject, rotated: readonly string[]): Promise<void> {
   const marks = entry.stored?.customMetadata ?? {}
   const version = versionOf(entry) - 1
@@ -139,7 +148,7 @@ async function finishMark(session: Session, { entry, content }: Subject, rotated
 
 function unfinished(why: string): CommandError {
   return new CommandError('entry-unfinished', `the entry has the new value, but ${why}`, {
-    hint: '`plenum plan` shows what is left; then run this again',
+    hint: 'run `plenum plan` to see what remains, then run this command again',
   })
 }
 

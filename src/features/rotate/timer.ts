@@ -1,4 +1,4 @@
-/** Gives the rotation timer a login of its own, and shows that it works. */
+/** Creates a dedicated login for the rotation timer and verifies that it works. */
 import { CommandError } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import {
@@ -21,7 +21,10 @@ import { ProviderError } from './model/rotator.ts'
 import { requireOwnUser } from './shared-user.ts'
 import { readSubject } from './subject.ts'
 
-/** Undefined if this token may not create the role. @throws {CommandError | VaultError} */
+/**
+ * Creates the timer's role and credentials. Returns undefined if this token is not allowed to create the role.
+ * @throws {CommandError | VaultError}
+ */
 export function setUpRotationTimer(
   open: OpenHub,
   options: EntryOptions,
@@ -38,7 +41,7 @@ export function setUpRotationTimer(
   })
 }
 
-/** For a CronJob, which logs in with its service account. @throws {CommandError | VaultError} */
+/** Sets up the role for a CronJob, which logs in with its service account. @throws {CommandError | VaultError} */
 export function setUpRotationAccount(
   open: OpenHub,
   account: PlatformLogin,
@@ -51,12 +54,18 @@ export function setUpRotationAccount(
   })
 }
 
-/** The monitor and the renewal timer look at this role's secret IDs. */
+/**
+ * Updates the other timers' policies, because the monitor and the renewal timer need to see the rotation role's secret
+ * IDs.
+ */
 async function refreshOtherTimers(session: Session): Promise<void> {
   if (!isConfined(session.target)) for (const other of timerRoles(session)) await refreshTimerPolicy(other, session)
 }
 
-/** The timer may not read every entry, so they are searched when it is set up, and when `apply` has changed some. */
+/**
+ * Warns about database users that several entries share. The timer cannot read every entry, so this check runs when the
+ * timer is set up and after `apply` changes entries.
+ */
 export async function warnOfSharedUsers(session: Session): Promise<void> {
   for (const entry of session.hub.entries.filter(({ rotate }) => rotate?.by === 'postgres' || rotate?.by === 'mysql')) {
     try {
@@ -66,10 +75,13 @@ export async function warnOfSharedUsers(session: Session): Promise<void> {
         warn(
           session.observer,
           `${titleOf(entry)} must not be rotated: ${error.message}`,
-          'fix that before it is due: the timer may not read variables, service secrets or undeclared entries, and would rotate it anyway',
+          'fix this before the rotation is due: the timer cannot read variables, service secrets or undeclared entries, so it would rotate the password anyway',
         )
       else if (error instanceof CommandError || error instanceof VaultError)
-        warn(session.observer, `nothing was searched for the database user of ${titleOf(entry)}: ${error.message}`)
+        warn(
+          session.observer,
+          `could not check whether other entries share the database user of ${titleOf(entry)}: ${error.message}`,
+        )
       else throw error
     }
   }

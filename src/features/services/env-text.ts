@@ -1,4 +1,7 @@
-/** Writes variables so that their reader gets each value back exactly. No quoting is right for two of them. Pure. */
+/**
+ * Formats variables for a shell, Compose or systemd so that each value is read back exactly. Each format needs its own
+ * quoting. Pure.
+ */
 import { shellQuote } from '../../airflow/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -8,7 +11,7 @@ export type EnvFormat = 'shell' | 'compose' | 'systemd'
 
 export const ENV_HEAD = '# Written by plenum env. It holds secrets: never commit it.\n'
 
-/** The line for one variable, whose value has passed `fitsFormat`. */
+/** Formats one variable as a line, for each format. The value must have passed `fitsFormat`. */
 export const ENV_LINES: Readonly<Record<EnvFormat, (name: string, value: string) => string>> = {
   shell: (name, value) => `export ${name}=${shellQuote(value)}`,
   compose: (name, value) =>
@@ -25,13 +28,13 @@ export function fitsFormat(value: Sensitive<string>, format: EnvFormat): boolean
   return fitsVariable(value) && !(format === 'systemd' && NOT_FOR_SYSTEMD.test(value.reveal()))
 }
 
-/** @throws {CommandError} for a value that would not arrive as it is */
+/** @throws {CommandError} if a value cannot be represented exactly in the format */
 export function envText(variables: readonly Variable[], format: EnvFormat): Sensitive<string> {
   const unfit = variables.find(({ value }) => !fitsFormat(value, format))
   if (unfit !== undefined)
     throw new CommandError(
       'variable-unfit',
-      `${label(unfit)} is over 64 KiB, or has a zero byte or another character that ${format} refuses`,
+      `${label(unfit)} is larger than 64 KiB, or contains a NUL byte or another character that ${format} does not support`,
       { hint: 'use `plenum exec`, or choose other secrets with --secret' },
     )
   return sensitive(

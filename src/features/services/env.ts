@@ -1,4 +1,4 @@
-/** Reads a project's secrets once, for a tool that takes its variables from a file. */
+/** Reads a project's secrets once, for tools that load their variables from a file. */
 import { lstatSync } from 'node:fs'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { readBytes } from '../../base/text/index.ts'
@@ -20,14 +20,17 @@ export async function readVariables(choice: ServiceChoice, observer: Observer): 
   return variablesOf(secrets.fields(), choice.prefix)
 }
 
-/** Replaces only an empty file or one of its own: a person's `.env` may hold the only copy of a value. */
+/**
+ * Writes an env file. An existing file is overwritten only if it is empty or was written by `plenum env`, because a
+ * user's own `.env` may contain the only copy of a value.
+ */
 export function writeEnvFile(path: string, text: Sensitive<string>): void {
-  const there = lstatSync(path, { throwIfNoEntry: false })
+  const existing = lstatSync(path, { throwIfNoEntry: false })
   const isFree =
-    there === undefined || (there.isFile() && (there.size === 0 || readBytes(path).indexOf(ENV_HEAD) === 0))
+    existing === undefined || (existing.isFile() && (existing.size === 0 || readBytes(path).indexOf(ENV_HEAD) === 0))
   if (!isFree)
-    throw new CommandError('file-unwritable', `${path} exists, and plenum env did not write it`, {
-      hint: 'choose another name, or move it away',
+    throw new CommandError('file-unwritable', `${path} already exists and was not written by plenum env`, {
+      hint: 'choose another file name, or move the existing file',
     })
   writePrivateFile(path, text.reveal())
 }

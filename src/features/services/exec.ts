@@ -1,8 +1,9 @@
 /**
- * Runs a program with its project's secrets, and stays its parent to pass signals on and to remove its files.
+ * Runs a program with its project's secrets. Plenum stays running as the parent process to forward signals and clean up
+ * the secret files.
  *
- * Invariant: a running program is stopped for a change only when all that its next run needs is ready. The next run
- * starts only when every process of the last one has exited.
+ * Invariant: when a secret changes, the program is stopped only after everything for its next run is ready. The next
+ * run starts only after all processes of the previous run have exited.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import {
@@ -20,7 +21,7 @@ import { processEnvOf, withoutLogins } from '../../core/runtime/process-env.ts'
 
 export interface ExecOptions extends ServiceChoice, HandOverOptions, ProgramOptions {
   readonly restart?: boolean | undefined
-  /** The pause between two looks for changes, in ms. */
+  /** The interval between checks for changed secrets, in ms. */
   readonly interval?: number | undefined
 }
 
@@ -39,25 +40,25 @@ export async function execService(
   let running: Program | undefined
   let next: HandOver | undefined
   let isEnding = false
-  // Secrets are read in parallel, so one outage can fail with several messages in turn.
+  // Secrets are read in parallel, so one outage can alternate between several error messages. Each is shown only once.
   const warned = new Set<string>()
   const secrets = await service.open({
     secrets: options.secret,
     refreshMs: restart ? interval : 0,
     onError({ message }) {
-      if (!warned.has(message)) warn(observer, message, 'the program is left as it is')
+      if (!warned.has(message)) warn(observer, message, 'the program keeps running with its current values')
       warned.add(message)
     },
     onRecovery() {
       warned.clear()
-      warn(observer, 'the secrets are usable again')
+      warn(observer, 'the secrets are available again')
     },
     onChange(changed) {
       if (isEnding) return
       const waiting = next
       next = handOver(secrets.fields(), inherited, options)
       if (waiting !== undefined) return waiting.removeFiles()
-      warn(observer, `${visible(changed.join(', '))} changed, so the program is restarted`)
+      warn(observer, `${visible(changed.join(', '))} changed, restarting the program`)
       void running?.stop()
     },
   })
@@ -71,7 +72,7 @@ export async function execService(
       running = startProgram(command, given.env, options)
       if (!restart) void secrets.close()
       const end = await running.ended
-      // A one-off command that ends by itself may leave a job in the background, as it may in a shell.
+      // As in a shell, a one-off command that exits on its own may leave background jobs running.
       if (restart || isEnding || typeof end === 'string') await running.stop()
       return end
     } finally {
@@ -79,7 +80,8 @@ export async function execService(
     }
   }
   try {
-    if (secrets.fields().length === 0) warn(observer, 'the project has no secrets', 'declare them under `secrets:`')
+    if (secrets.fields().length === 0)
+      warn(observer, 'the project has no secrets', 'declare them under `secrets:` in plenum.yaml')
     next = handOver(secrets.fields(), inherited, options)
     for (;;) {
       const end = await run(next)

@@ -1,4 +1,7 @@
-/** Finds a service's credential folder. Loading the parser of plenum.yaml is slow, so that happens only after a change. */
+/**
+ * Finds a service's credential folder. The plenum.yaml parser is slow to load, so it is only loaded if the hub's files
+ * have changed.
+ */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readServiceFile, SERVICE_FILE } from '../../vault/service-folder.ts'
@@ -12,19 +15,20 @@ import { type FoundService, inFolder } from './service.ts'
 
 export interface ServiceChoice extends HubOptions {
   readonly project?: string | undefined
-  /** A credential folder, in place of hub, environment and project. */
+  /** A credential folder to use instead of a hub, environment and project. */
   readonly credentials?: string | undefined
-  /** Where the embedded server listens, if that may not be the address in the credential folder. */
+  /** The embedded server's current address, which may differ from the one in the credential folder. */
   readonly address?: string | undefined
-  /** Default: all of the project. */
+  /** The names of the secrets to use. Default: all of the project's secrets. */
   readonly secret?: readonly string[] | undefined
-  /** Stands before the name of each variable. */
+  /** A prefix for every variable name. */
   readonly prefix?: string | undefined
 }
 
 export async function findService(choice: ServiceChoice, observer: Observer): Promise<FoundService> {
   if (choice.credentials) return inFolder(choice.credentials, processEnvOf(choice))
-  // An operator's shell may point at another Vault, which must not get this environment's credentials.
+  // Ignore the shell's VAULT_ADDR: it may point to another Vault, which must not receive this environment's
+  // credentials.
   const env = { ...processEnvOf(choice), VAULT_ADDR: choice.address, VAULT_NAMESPACE: undefined }
   const current = currentFolder(choice)
   if (current !== undefined) return inFolder(current, env)

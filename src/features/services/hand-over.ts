@@ -1,4 +1,6 @@
-/** Makes the environment and the files for one run of a program: all of them, or nothing. */
+/**
+ * Prepares the environment variables and secret files for one run of a program. On failure, no files are left behind.
+ */
 import { existsSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { ServiceField } from '../../vault/service.ts'
@@ -7,11 +9,11 @@ import { fitsVariable, label, type Variable, variablesOf } from './variables.ts'
 
 export interface HandOverOptions {
   readonly prefix?: string | undefined
-  /** Names of variables that become files whatever they hold. */
+  /** The variables to always pass as files, regardless of their content. */
   readonly file?: readonly string[] | undefined
-  /** Default: a memory disk. */
+  /** The folder for secret files. Default: a RAM disk. */
   readonly filesIn?: string | undefined
-  /** What happens to a variable that has another value already. Default: an error. */
+  /** What to do if a variable is already set to a different value. Default: fail. */
   readonly existing?: 'keep' | 'replace' | undefined
 }
 
@@ -20,9 +22,9 @@ export interface HandOver {
   removeFiles(): void
 }
 
-/** The types that Linux gives tmpfs and ramfs. */
+/** The Linux filesystem magic numbers of tmpfs and ramfs. */
 const IN_MEMORY: ReadonlySet<number> = new Set([0x01021994, 0x858458f6])
-const ELSEWHERE = 'name a folder with room on a memory disk with --files-in'
+const ELSEWHERE = 'use --files-in to specify a folder on a RAM disk with enough free space'
 
 /** @throws {CommandError} */
 export function handOver(
@@ -48,7 +50,7 @@ export function handOver(
   } catch (cause) {
     removeFiles()
     if (!(cause instanceof Error && 'syscall' in cause)) throw cause
-    throw new CommandError('exec-files', `the program's files cannot be written: ${cause.message}`, {
+    throw new CommandError('exec-files', `cannot write the program's secret files: ${cause.message}`, {
       hint: ELSEWHERE,
       cause,
     })
@@ -68,12 +70,17 @@ function chosen(
   )
   const names = (some: readonly Variable[]) => some.map(({ name }) => name).join(', ')
   const unknown = file.find((wanted) => !all.some(({ name, isFile }) => isFile && name === `${wanted}_FILE`))
-  if (unknown !== undefined) throw wrongCall(`--file: there is no variable ${unknown}`, `there are: ${names(all)}`)
+  if (unknown !== undefined)
+    throw wrongCall(`unknown variable ${unknown} in --file`, `available variables: ${names(all)}`)
   const taken = all.filter(({ name, value }) => inherited[name] !== undefined && inherited[name] !== value.reveal())
   if (taken.length > 0 && existing === undefined)
-    throw new CommandError('variable-collision', `the environment has another value for ${names(taken)}`, {
-      hint: 'unset it, or add --existing replace or --existing keep',
-    })
+    throw new CommandError(
+      'variable-collision',
+      `already set to a different value in the environment: ${names(taken)}`,
+      {
+        hint: 'unset the variable, or pass --existing replace or --existing keep',
+      },
+    )
   return existing === 'keep' ? all.filter((one) => !taken.includes(one)) : all
 }
 
@@ -82,13 +89,19 @@ function bytesOf(one: Variable): Buffer {
   if (!one.isBinary) return Buffer.from(text)
   const bytes = Buffer.from(text, 'base64')
   if (bytes.toString('base64') === text.replaceAll(/\s/g, '')) return bytes
-  throw new CommandError('variable-unfit', `${label(one)} is declared as base64, but Vault holds something else`, {
-    hint: '`plenum plan` shows whether somebody changed it',
-  })
+  throw new CommandError(
+    'variable-unfit',
+    `${label(one)} is declared as base64, but its value in Vault is not valid base64`,
+    {
+      hint: 'run `plenum plan` to see whether it was changed outside Plenum',
+    },
+  )
 }
 
 function memoryDisk({ XDG_RUNTIME_DIR = '' }: NodeJS.ProcessEnv): string {
   const found = [XDG_RUNTIME_DIR, '/dev/shm'].find((path) => existsSync(path) && IN_MEMORY.has(statfsSync(path).type))
   if (found !== undefined) return found
-  throw new CommandError('exec-files', 'a secret needs a file, and no memory disk was found', { hint: ELSEWHERE })
+  throw new CommandError('exec-files', 'a secret must be passed as a file, but no RAM disk was found', {
+    hint: ELSEWHERE,
+  })
 }

@@ -1,2 +1,2 @@
-/** What other features use of `plenum exec` and `plenum env`. */
+/** The parts of `plenum exec` and `plenum env` that other features use. */
 export { ENV_LINES, type EnvFormat, fitsFormat } from './env-text.ts'

@@ -1,7 +1,8 @@
 /**
  * Reads a project's secrets with the user's own login, on a machine that has no credential folder for the project.
  *
- * Invariant: only a person's login stands in for the project's role, never the embedded operator or an AppRole of `auth`.
+ * Invariant: only a personal login may be used in place of the project's role. The embedded server's operator login and
+ * an AppRole configured under `auth` are never used.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { declaredService } from '../../core/credentials/service-file.ts'
@@ -16,14 +17,14 @@ import type { FoundService } from './service.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { withClient } from '../../vault/with-client.ts'
 
-/** @throws {CommandError} if there is no such login */
+/** @throws {CommandError} if the user has no personal login */
 export async function withOwnLogin(hub: OpenHub, project: string, observer: Observer): Promise<FoundService> {
   const endpoint = await endpointOf(hub)
   const source = loginSource(hub, endpoint)
   const missing = `project ${project} has no credentials on this machine`
   if (usesAppRole(hub, endpoint))
     throw new CommandError('credentials-missing', missing, {
-      hint: `run \`plenum login\` to use your own login; the hub's operator issues them with \`plenum up\``,
+      hint: `run \`plenum login\` to use your own login, or ask the hub's operator to issue project credentials with \`plenum up\``,
     })
   const client = connect(hub, { as: 'operator', endpoint })
   warn(observer, `${missing}, so your own login is used (from ${SOURCES[source]})`, undefined, 'own-login')
@@ -34,7 +35,7 @@ export async function withOwnLogin(hub: OpenHub, project: string, observer: Obse
       followSecrets({ client, describe: () => declared, ownsToken: false }, options).catch(async (error: unknown) => {
         if (!(error instanceof VaultError && error.code === 'vault-denied')) throw error
         const name = decodeURIComponent(error.path.slice(error.path.lastIndexOf('/') + 1))
-        // `followSecrets` has closed the first client.
+        // A new client is needed because `followSecrets` has closed the first one.
         throw await withClient(connect(hub, { as: 'operator', endpoint }), (again) =>
           denied({ hub: hub.hub, client: again }, { kind: 'secret', id: `${project}/${name}`, project }, 'read'),
         )

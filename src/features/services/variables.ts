@@ -1,18 +1,24 @@
-/** Decides which variable each field becomes. A name always has an underscore, so none is PATH, HOME or PYTHONPATH. Pure. */
+/**
+ * Maps secret fields to environment variable names. Every name contains an underscore, so it can never be PATH, HOME or
+ * PYTHONPATH. Pure.
+ */
 import { type Sensitive, visible } from '../../base/sensitive/index.ts'
 import type { ServiceField } from '../../vault/service.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 
 export interface Variable extends ServiceField {
   readonly name: string
-  /** The variable holds the path of a file with the value. */
+  /** True if the variable contains the path of a file with the value, instead of the value itself. */
   readonly isFile: boolean
 }
 
-/** Half of what Linux allows for one variable. */
+/** Half of the Linux size limit for a single environment variable. */
 const MAX_VARIABLE_BYTES = 64 * 1024
 
-/** Whoever may write a secret must not decide thereby what code a program loads, or whom it trusts. */
+/**
+ * Variable names that are rejected. Otherwise, write access to a secret would allow a user to control which code a
+ * program loads or which servers it trusts.
+ */
 const RESERVED = [
   /^(?:LD|DYLD|GLIBC|GCONV|BASH|OPENSSL|XDG|NPM_CONFIG|CORECLR|DOTNET|LUA|PYTHON|PERL|VAULT|BAO|PLENUM)_/,
   /^NODE_(?:OPTIONS|PATH|EXTRA_CA_CERTS|TLS_\w+)$/,
@@ -26,7 +32,7 @@ export function fitsVariable(value: Sensitive<string>): boolean {
   return Buffer.byteLength(value.reveal()) <= MAX_VARIABLE_BYTES && !value.reveal().includes('\0')
 }
 
-/** @throws {CommandError} for a reserved name, and for two fields with one name */
+/** @throws {CommandError} if a name is reserved, or if two fields map to the same name */
 export function variablesOf(
   fields: readonly ServiceField[],
   prefix = '',
@@ -39,13 +45,21 @@ export function variablesOf(
     const name = isFile ? `${plain}_FILE` : plain
     const other = variables.get(name)
     if (other !== undefined)
-      throw new CommandError('variable-collision', `${label(other)} and ${label(one)} would both be ${name}`, {
-        hint: 'rename one, or choose secrets with --secret',
-      })
+      throw new CommandError(
+        'variable-collision',
+        `${label(other)} and ${label(one)} both map to the variable ${name}`,
+        {
+          hint: 'rename one of them, or select only one of the secrets with --secret',
+        },
+      )
     if (RESERVED.some((pattern) => pattern.test(name)))
-      throw new CommandError('variable-reserved', `${label(one)} would be ${name}, which changes how programs run`, {
-        hint: 'rename it, or add --prefix APP_',
-      })
+      throw new CommandError(
+        'variable-reserved',
+        `${label(one)} maps to the variable ${name}, which is reserved because it affects how programs run`,
+        {
+          hint: 'rename the secret or field, or pass a prefix such as --prefix APP_',
+        },
+      )
     variables.set(name, { ...one, name, isFile })
   }
   return [...variables.values()]

@@ -1,8 +1,11 @@
-/** Reads the address of an object, such as `connection:warehouse`. Pure. */
+/** Parses an entry's address, such as `connection:warehouse`. Pure. */
 import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
 import type { ObjectKind } from '../../hub/index.ts'
 
-/** Undefined for an id that is not allowed in Vault's paths or in Airflow. Selecting the objects reports it. */
+/**
+ * Returns the kind and ID in an address, or undefined if the ID is not valid in a Vault path or in Airflow. Invalid IDs
+ * are reported separately, when entries are selected.
+ */
 export function objectOfAddress(address: string): { readonly kind: ObjectKind; readonly id: string } | undefined {
   const at = address.indexOf(':')
   const id = address.slice(at + 1)

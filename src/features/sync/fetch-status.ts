@@ -1,10 +1,10 @@
-/** Asks a running sync how it does. */
+/** Fetches the health status of a running sync. */
 import type { Health } from './model/index.ts'
 
-/** How long to wait for the answer, in ms. */
+/** How long to wait for the response, in ms. */
 const TIMEOUT_MS = 10_000
 
-/** Undefined if nothing answers there, or another program does. */
+/** Returns the health of the sync at `url`, or undefined if there is no response or it comes from another program. */
 export async function askSync(url: string): Promise<Health | undefined> {
   try {
     const answer = await fetch(`${url}/healthz`, { redirect: 'error', signal: AbortSignal.timeout(TIMEOUT_MS) })

@@ -1,2 +1,2 @@
-/** What other features use of `sync`. */
+/** The parts of `sync` that other features use. */
 export { askSync } from './fetch-status.ts'

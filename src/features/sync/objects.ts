@@ -1,9 +1,10 @@
 /**
- * Lists the connections and variables that a hub has in Vault, and finds the paths of each, for `plenum sync`.
+ * Lists a hub's connections and variables in Vault and resolves their paths, for `plenum sync`.
  *
- * Where teams have folders, the paths depend on the project: the one that declares the object, else the one in whose
- * folder it lies, else the one that the rules of the call give its row. An object without a declared project lies in
- * the common folder. A team can write any id into its folder, so `model/ownership.ts` checks the result.
+ * If teams have their own folders, an entry's path depends on its project. That is the project that declares the entry,
+ * otherwise the project whose folder contains it, otherwise the project that the command-line rules assign to its row.
+ * An entry without a declared project is stored in the common folder. A team can write any ID to its own folder, so
+ * `model/ownership.ts` validates the result.
  */
 import {
   type DeclaredEntry,
@@ -25,11 +26,11 @@ type PlacedObject = Pick<DeclaredEntry, 'kind' | 'id' | 'path' | 'copies'>
 
 export class SyncedObjects {
   readonly #hub: Hub
-  /** All entries of plenum.yaml, by address. */
+  /** All entries declared in plenum.yaml, by address. */
   readonly declared: ReadonlyMap<string, DeclaredEntry>
-  /** The projects of objects that nobody declares, by address. */
+  /** The project of each undeclared entry, by address. */
   readonly #projects = new Map<string, string | undefined>()
-  /** The paths of each address in the folders of projects. */
+  /** For each address, the paths at which it exists in project folders. */
   readonly #stored = new Map<string, { readonly project: string; readonly path: string }[]>()
   readonly #assignments = new Map<string, Assignment>()
 
@@ -38,7 +39,7 @@ export class SyncedObjects {
     this.declared = new Map(hub.entries.map((entry) => [`${entry.kind}:${entry.id}`, entry]))
   }
 
-  /** The addresses of all that Vault has in the hub's two folders. @throws {VaultError} */
+  /** Lists the addresses of all entries in the hub's connection and variable folders in Vault. @throws {VaultError} */
   async list(client: VaultClient, signal: AbortSignal): Promise<string[]> {
     const { vault } = this.#hub
     const teams = new Set(teamFolders(this.#hub))
@@ -56,7 +57,8 @@ export class SyncedObjects {
         if (project !== undefined) append(this.#stored, address, { project, path: `${folder}/${path}` })
         if (teams.size === 0 || this.declared.has(address)) continue
         const known = this.#projects.get(address)
-        // A path stays in the list when its object has moved on. Of two teams' folders, the one with data counts.
+        // Vault still lists a path after its entry has moved. If two teams' folders list the ID, prefer the one that
+        // has data.
         if (
           known === undefined ||
           (project !== undefined &&
@@ -68,7 +70,10 @@ export class SyncedObjects {
     return [...addresses]
   }
 
-  /** After `list`: of several teams that have an undeclared id, chooses the one whose entry sync has been following. */
+  /**
+   * If several teams have the same undeclared ID, picks the team whose entry sync has been updating. Call this after
+   * `list`.
+   */
   async preferFollowed(isFollowed: (address: string, path: string) => Promise<boolean>): Promise<void> {
     if (this.#hub.teams !== 'apart') return
     for (const [address, stored] of this.#stored) {
@@ -77,7 +82,7 @@ export class SyncedObjects {
     }
   }
 
-  /** Undefined unless teams are apart. */
+  /** Returns the evidence about which team owns a row, or undefined unless the hub has `teams: apart`. */
   ownershipOf(address: string): Ownership | undefined {
     if (this.#hub.teams !== 'apart') return undefined
     const declared = this.declared.get(address)
@@ -85,21 +90,24 @@ export class SyncedObjects {
     const rivals = (this.#stored.get(address) ?? []).flatMap((one) =>
       one.project === project || declared?.copies?.includes(one.path) === true ? [] : one.path,
     )
-    return { isDeclared: declared !== undefined, rules: this.#judge(address, project), rivals }
+    return { isDeclared: declared !== undefined, rules: this.#compareWithRules(address, project), rivals }
   }
 
-  #judge(address: string, project: string | undefined): Ownership['rules'] {
+  #compareWithRules(address: string, project: string | undefined): Ownership['rules'] {
     const assignment = this.#assignments.get(address)
     if (assignment === undefined || project === undefined) return 'silent'
     const isSame = projectNamed(this.#hub, assignment.project) === project
     if (!this.declared.has(address)) return isSame ? 'agree' : 'disagree'
-    // A declaration counts before a guess, and only one in a team's own file yields to a rule.
+    // A declaration overrides a guessed project. An explicit rule overrides a declaration only if the declaration is in
+    // a team's own file.
     if (!isExplicitRule(assignment)) return 'silent'
     const isTeams = this.#hub.projects.some(({ name, file }) => name === project && file !== undefined)
     return isSame ? 'agree' : isTeams ? 'disagree' : 'silent'
   }
 
-  /** Notes the project of a row, unless its object has a place already. Returns whether a team gets the object. */
+  /**
+   * Records the project of a row, unless its entry already has a location. Returns whether the entry belongs to a team.
+   */
   assign(address: string, assignment: Assignment): boolean {
     this.#assignments.set(address, assignment)
     if (!this.#projects.has(address)) this.#projects.set(address, projectNamed(this.#hub, assignment.project))
@@ -108,7 +116,10 @@ export class SyncedObjects {
     )
   }
 
-  /** The path of the original below the mount. Undefined for an address that cannot be a path. */
+  /**
+   * Returns the path of the original entry (not a copy) relative to the mount, or undefined if the address has no valid
+   * path.
+   */
   pathOf(address: string): string | undefined {
     return this.placeOf(address)?.path
   }
@@ -118,7 +129,8 @@ export class SyncedObjects {
     const object = objectOfAddress(address)
     if (object === undefined) return undefined
     const { kind, id } = object
-    // Such a key would let whoever writes a row plant a variable in the folder of any team.
+    // Reject IDs that start with a team's folder. Otherwise, anyone who can write a row could plant a variable in any
+    // team's folder.
     if (id.includes('/') && teamFolders(hub).some((team) => id.startsWith(`${team}/`))) return undefined
     const project = this.#projects.get(address)
     const paths =

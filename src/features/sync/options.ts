@@ -10,8 +10,8 @@ export interface SyncOptions extends ProjectOptions, DatabaseOptions {
   readonly except?: readonly string[]
   readonly withDefaults?: boolean
   readonly openTeams?: boolean
-  /** The name of a set of deletions that sync has stopped at, and that is to be carried out. */
+  /** The ID of a blocked bulk deletion that should be applied to Vault. */
   readonly deleteGone?: string
-  /** The name of a set of deletions that sync has stopped at, and whose objects are to stay in Vault. */
+  /** The ID of a blocked bulk deletion whose entries should stay in Vault. */
   readonly keepGone?: string
 }

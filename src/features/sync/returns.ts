@@ -1,4 +1,4 @@
-/** Finds out whether a row of Airflow's database would take a secret in Vault back to an earlier value. */
+/** Checks whether syncing a row from Airflow's database would revert a secret in Vault to an earlier value. */
 import type { Return } from '../../core/plan/index.ts'
 import { readReturns, RevokedValues } from '../../core/replaced/index.ts'
 import { fieldsOf, type Hub } from '../../hub/index.ts'
@@ -6,7 +6,11 @@ import type { VaultClient } from '../../vault/index.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import type { RowWrite } from './model/follow.ts'
 
-/** The revoked values are read anew each time, because sync runs for months. @throws {CommandError | VaultError} */
+/**
+ * Returns the reasons why the row would revert a secret, if any. Revoked values are reread on every call, because sync
+ * runs for months.
+ * @throws {CommandError | VaultError}
+ */
 export async function returnsOfRow(
   vault: { readonly hub: Hub; readonly client: VaultClient; readonly signal: AbortSignal },
   { address, path, version, present, row }: RowWrite,

@@ -1,8 +1,8 @@
 /**
- * Holds what `plenum sync` works with: the connection to Airflow's database, the hub as plenum.yaml currently describes
- * it, and the Vault client. Each connection is opened when it is first needed, and kept.
+ * The resources of a `plenum sync` run: the connection to Airflow's database, the hub as currently described by
+ * plenum.yaml, and the Vault client. Connections are opened on first use and then reused.
  *
- * If the database or Vault is not available, a pass fails and the next one tries again; so sync may be started before
+ * If the database or Vault is unavailable, the pass fails and the next one retries, so sync can be started before
  * either of them.
  */
 import { randomBytes } from 'node:crypto'
@@ -58,7 +58,7 @@ export interface SessionOptions {
   readonly onOutcome: (address: string, outcome: Outcome) => void
   /** Called when the database reports a change. */
   readonly onNotify: () => void
-  /** Called if plenum.yaml cannot be read. The last version that could be read is used then. */
+  /** Called if plenum.yaml cannot be read. Sync continues with the last valid version. */
   readonly onHubProblem: (error: ProblemsError | CommandError | HubReferenceError) => void
   readonly observer: Observer
   readonly signal: AbortSignal
@@ -80,7 +80,7 @@ export class Session {
     this.#reader = createRowReader(options.source.fernetKeys)
   }
 
-  /** Connects to both sides. @throws {AirflowDatabaseError | VaultError | SyncKeyError} */
+  /** Connects to Airflow's database and Vault. @throws {AirflowDatabaseError | VaultError | SyncKeyError} */
   async open(): Promise<void> {
     await this.#opened()
   }
@@ -115,7 +115,7 @@ export class Session {
 
   async #opened(): Promise<Passes> {
     const database = await this.#openDatabase()
-    this.#passes ??= await this.#makePasses(database)
+    this.#passes ??= await this.#createPasses(database)
     return this.#passes
   }
 
@@ -128,12 +128,12 @@ export class Session {
     return database
   }
 
-  async #makePasses(database: AirflowDatabase): Promise<Passes> {
+  async #createPasses(database: AirflowDatabase): Promise<Passes> {
     const { client, options, onOutcome, signal } = this.#options
     const { mount } = this.#hub.vault
     const isDryRun = options.dryRun === true
     const path = `${ownFolder(this.#hub)}/sync`
-    // A dry run writes no key to Vault. For a single pass, a temporary key does the same.
+    // A dry run must not write a key to Vault. It runs only one pass, so a temporary key is enough.
     const key = (await syncKey({ client, mount, path, randomBytes, signal }, isDryRun)) ?? fingerprintKey()
     return new Passes({
       following: {
@@ -156,7 +156,7 @@ export class Session {
     const { client, options } = this.#options
     return {
       database: database.target.label,
-      ...(options.bothWays === true ? { carryBack: this.#carryingBack(key) } : {}),
+      ...(options.bothWays === true ? { carryBack: this.#createWriteBack(key) } : {}),
       readTablesDigest: (signal) => readTablesDigest(database, key, signal),
       readRowDigests: (signal) => readRowDigests(database, key, signal),
       readContent: (signal) =>
@@ -193,11 +193,11 @@ export class Session {
     return addresses
   }
 
-  #carryingBack(key: FingerprintKey): NonNullable<SyncSides['carryBack']> {
+  #createWriteBack(key: FingerprintKey): NonNullable<SyncSides['carryBack']> {
     const { client, options, source, signal } = this.#options
     const { fernetKeys } = source
     const fernet = fernetKeys === undefined || fernetKeys.reveal().trim() === '' ? undefined : new Fernet(fernetKeys)
-    const carrying: WriteBackContext = {
+    const context: WriteBackContext = {
       vault: vaultOf(client, this.#hub.vault.mount, Date.now, signal),
       key,
       reader: this.#reader,
@@ -214,15 +214,15 @@ export class Session {
       },
       isDryRun: options.dryRun === true,
     }
-    return (subject, version, content) => writeBack(subject, version, content, carrying)
+    return (subject, version, content) => writeBack(subject, version, content, context)
   }
 
-  /** Gives new objects their teams' folders, and warns of those that no team gets. */
+  /** Assigns new entries to their teams' folders, and adds a warning for each entry that belongs to no team. */
   #assigned(selection: Selection, rules: ProjectRules): Selection {
     if (this.#hub.teams === undefined) return selection
     const where = this.#options.source.target.label
-    const text = 'it belongs to no project of plenum.yaml, so no team reads it from Vault'
-    const hint = 'declare it in a project with  external: true , and run `plenum apply`'
+    const text = 'this entry does not belong to any project in plenum.yaml, so no team can read it from Vault'
+    const hint = 'declare it in a project with `external: true`, then run `plenum apply`'
     const assign = projectAssigner(rules)
     const lost = selection.entries.filter(({ kind, id }) => !this.#objects.assign(`${kind}:${id}`, assign(id, kind)))
     const findings = lost.map(
@@ -248,8 +248,8 @@ export class Session {
       prefer: undefined,
       key,
       findDuplicates: false,
-      // All declared entries count as external here: if plenum.yaml declares another value for a row, the row must not
-      // be left out but reported.
+      // Treat all declared entries as external, so that a row whose value plenum.yaml overrides is reported instead of
+      // skipped.
       declared: new Map(
         [...this.#objects.declared].map(([address, { project }]) => [address, { external: true, project }]),
       ),
@@ -261,7 +261,7 @@ export class Session {
     const { reopenHub, onHubProblem } = this.#options
     try {
       const { hub } = reopenHub()
-      // If the hub has moved to other paths in Vault, nothing that was remembered about its objects is true any more.
+      // If the hub's paths in Vault have changed, the cached state of its entries is no longer valid.
       if (placeOf(hub) !== placeOf(this.#hub)) this.#passes = undefined
       this.#hub = hub
       this.#objects = new SyncedObjects(hub)
@@ -277,7 +277,7 @@ function answerOf({ deleteGone, keepGone }: SyncOptions): GoneAnswer | undefined
   return keepGone === undefined ? undefined : { set: keepGone, meant: 'keep' }
 }
 
-/** Where the hub keeps its objects. */
+/** Returns a key that identifies where the hub's entries are stored in Vault. */
 function placeOf({ name, vault, teams }: Hub): string {
   return JSON.stringify([name, vault, teams])
 }

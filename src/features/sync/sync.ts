@@ -1,5 +1,5 @@
 /**
- * Keeps Vault up to date with Airflow's database: in a single pass (`syncOnce`), or pass after pass until it is stopped
+ * Keeps Vault up to date with Airflow's database, either in a single pass (`syncOnce`) or continuously until stopped
  * (`followDatabase`).
  */
 import {
@@ -24,7 +24,7 @@ import { checkNamespace } from '../../core/runtime/ignored-namespace.ts'
 
 export interface SyncCall extends OperationOptions {
   readonly options: SyncOptions & HubOptions
-  /** Called for each object in each pass, with what was done about it. */
+  /** Called with the outcome of each entry in each pass. */
   readonly onOutcome: (address: string, outcome: Outcome) => void
   readonly onEvent: (event: SyncEvent) => void
 }
@@ -34,7 +34,7 @@ export interface OnePass {
   readonly outcomes: readonly (readonly [address: string, Outcome])[]
 }
 
-/** With `dryRun` in the options nothing is written. */
+/** Runs a single full pass. Writes nothing if `options.dryRun` is set. */
 export async function syncOnce(
   hub: OpenHub,
   call: SyncCall & { readonly port?: number | undefined },
@@ -52,8 +52,8 @@ export async function syncOnce(
       const session = openSession(hub, call, { source, client, onNotify: () => undefined })
       try {
         const started = Date.now()
-        // If an answer of Vault is lost, another pass is safe: it compares again, and continues where the first one
-        // ended.
+        // If a response from Vault is lost, retrying is safe: the new pass compares again and continues where the first
+        // one stopped.
         const result = await againAfterLostAnswer(() => session.full())
         onEvent({ kind: 'pass', result, durationMs: Date.now() - started })
         return { result, outcomes: [...session.outcomes()] }
@@ -64,14 +64,14 @@ export async function syncOnce(
   })
 }
 
-/** Whether the pass has left nothing for a person, or for another pass. */
+/** Returns whether the pass left nothing that needs the user's attention or another pass. */
 export function isInStep({ result: { findings = [] }, outcomes }: OnePass): boolean {
   const isWaiting = outcomes.some(([, outcome]) => isUpstreamFailure(outcome) || outcome.kind === 'raced')
   return !isWaiting && findings.every(({ severity }) => severity !== 'error')
 }
 
 export interface Following {
-  /** Where the database is, without credentials. */
+  /** The database's location, without credentials. */
   readonly from: string
   /** The address of Vault. */
   readonly to: string
@@ -79,17 +79,18 @@ export interface Following {
 }
 
 export interface FollowCall extends SyncCall {
-  /** Between two passes, in ms. */
+  /** The interval between passes, in ms. */
   readonly intervalMs: number
-  /** Between two passes that compare all objects, in ms. Default: ten minutes, or one minute with `bothWays`. */
+  /** The interval between full passes, in ms. Default: ten minutes, or one minute with `bothWays`. */
   readonly fullEveryMs?: number | undefined
   /**
-   * Called after the first attempt to reach the database and Vault. The function that it returns is called at the end.
+   * Called after the first attempt to connect to the database and Vault. Returns a cleanup function that is called when
+   * sync stops.
    */
   readonly onStart: (following: Following) => Promise<() => Promise<void>>
 }
 
-/** Resolves when `signal` aborts. Fails with an error that waiting cannot resolve. */
+/** Syncs continuously until `signal` aborts. Rejects only with errors that retrying cannot fix. */
 export async function followDatabase(hub: OpenHub, call: FollowCall): Promise<void> {
   const { options, intervalMs, onStart, onEvent, signal } = call
   const { fullEveryMs = options.bothWays === true ? 60_000 : 600_000 } = call
@@ -142,27 +143,27 @@ function openSession(hub: OpenHub, { options, onOutcome, observer, signal }: Syn
     onOutcome,
     observer,
     onHubProblem: (error) =>
-      warn(observer, `plenum.yaml cannot be used, so its last good version still applies: ${error.message}`),
+      warn(observer, `cannot load plenum.yaml, continuing with the last valid version: ${error.message}`),
     signal,
   })
 }
 
 /**
- * Tries to open both sides. Throws an error that waiting cannot resolve, such as a wrong key, before the first pass
- * begins.
+ * Tries to connect to the database and Vault before the first pass, so that permanent errors such as a wrong key fail
+ * early. Temporary errors are ignored.
  */
 async function requirePossible(signal: AbortSignal, open: () => Promise<void>): Promise<void> {
   try {
     await open()
   } catch (error) {
-    // Sync was stopped while it waited for one of the two sides. That is no error.
+    // Being stopped while connecting to the database or Vault is not an error.
     if (signal.aborted) return
     const outage = outageOf(error)
     if (outage === undefined || !PASSING.has(outage.code)) throw error
   }
 }
 
-/** Errors that may go away by themselves. */
+/** Codes of errors that may be temporary. */
 const PASSING: ReadonlySet<string> = new Set([
   'import-database-refused',
   'import-database-host',

@@ -1,6 +1,6 @@
 /**
- * Restores objects that sync deleted in Vault: those of the last mass deletion, those of one pass, or all since a given
- * time. Needs no connection to Airflow's database. Sync does not touch these objects again until their rows are back.
+ * Restores entries that sync deleted from Vault: those from the last bulk deletion, from one pass, or all since a given
+ * time. Does not connect to Airflow's database. Sync leaves restored entries alone until their rows reappear.
  */
 import { syncCopies } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
@@ -17,13 +17,13 @@ import { SyncedObjects } from './objects.ts'
 import { connect, usesOwnRole } from '../../core/runtime/connect.ts'
 
 export interface UndeleteOptions extends OperationOptions {
-  /** A pass, named by the time of its first deletion, or `last` for the last mass deletion. */
+  /** The pass to undo, identified by the time of its first deletion, or `last` for the last bulk deletion. */
   readonly pass: string
-  /** Restores everything that was deleted since this time, instead of one pass. Unix ms. */
+  /** If set, restores everything deleted since this time (Unix ms) instead of a single pass. */
   readonly since?: number | undefined
   readonly port?: number | undefined
   readonly isDryRun: boolean
-  /** Called with what was found, even if that is nothing. */
+  /** Confirms the restore. Called even if no deleted entries were found. */
   readonly approve: (found: FoundDeleted) => Promise<boolean>
 }
 
@@ -59,24 +59,28 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
       for (const { path } of restored) addWritten(client, path)
       const kv = authoredMount(hub, client)
       const left = await mapBounded(restored, client.pace, (one) => syncCopies(kv, hub.hub.name, one))
-      for (const path of left.flat()) warn(observer, `somebody else has written ${path}`, '`plenum plan` shows it')
+      for (const path of left.flat())
+        warn(observer, `${path} was changed outside Plenum`, 'run `plenum plan` for details')
       return { ...found, isDone: true }
     },
   })
 }
 
-/** @throws {CommandError} if there is no such pass. */
+/** Selects the passes to restore. @throws {CommandError} if the specified pass does not exist. */
 function choose(passes: readonly DeletedTogether[], { pass, since }: UndeleteOptions): readonly DeletedTogether[] {
   if (since !== undefined) return passes.filter((one) => (one.at(-1) ?? one[0]).at >= since)
   const found = pass === 'last' ? lastBulkDeletion(passes) : passes.find((one) => passName(one) === pass)
   if (found !== undefined) return [found]
   if (pass === 'last') return []
-  throw new CommandError('sync-pass-unknown', `sync deleted nothing at ${pass} that could be restored`, {
-    hint: passes.length === 0 ? 'there is nothing that sync deleted' : `there are: ${passes.map(passName).join(', ')}`,
+  throw new CommandError('sync-pass-unknown', `no restorable deletions by sync found at ${pass}`, {
+    hint:
+      passes.length === 0
+        ? 'sync has not deleted anything that can be restored'
+        : `available passes: ${passes.map(passName).join(', ')}`,
   })
 }
 
-/** A pass is named by the time of its first deletion: `2026-01-31T12:00:00Z`. */
+/** Returns a pass's name, which is the time of its first deletion, such as `2026-01-31T12:00:00Z`. */
 export function passName([first]: DeletedTogether): string {
   return new Date(first.at).toISOString().replace(/\.\d+Z$/, 'Z')
 }
@@ -89,7 +93,7 @@ async function undeleteAll(
   signal: AbortSignal,
 ): Promise<void> {
   const { mount } = hub.hub.vault
-  // Restoring also changes metadata. The operator may lack the right to do that, but sync's role has it.
+  // Restoring also updates metadata. The operator may not have that permission, but sync's role does.
   const role = usesOwnRole(hub, 'sync', endpoint) ? connect(hub, { as: 'sync', endpoint }) : undefined
   try {
     const vault = vaultOf(role ?? client, mount, Date.now, signal)

@@ -1,4 +1,4 @@
-/** Says what the systemd unit of `plenum sync` needs, and keeps the database's secrets out of it. */
+/** Describes the systemd unit for `plenum sync`, and keeps the database's secrets out of the unit file. */
 import { dirname, resolve } from 'node:path'
 import { readDsn } from '../../airflow/db/index.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
@@ -9,17 +9,23 @@ import { databaseOf } from '../import/index.ts'
 import type { SyncOptions } from './options.ts'
 
 const DSN_VARIABLES = { '--dsn': 'PLENUM_IMPORT_DSN', '--write-dsn': 'PLENUM_IMPORT_WRITE_DSN' }
-/** They select the database or decrypt its rows. Without them the service would follow another database. */
+/**
+ * Environment variables that select the database or decrypt its rows. Without them, the service would sync a different
+ * database.
+ */
 const SECRET_VARIABLE =
   /^PLENUM_IMPORT_(?:WRITE_)?DSN$|^AIRFLOW__(?:CORE|DATABASE)__(?:SQL_ALCHEMY_(?:CONN|SCHEMA)|FERNET_KEY)/
 
-/** `argv` is the command line that the unit repeats. It connects to nothing. @throws {CommandError | ImportError} */
+/**
+ * Describes the sync service without connecting to anything. `argv` is the command line that the unit will run.
+ * @throws {CommandError | ImportError}
+ */
 export async function describeSyncService(options: SyncOptions, argv: readonly string[]): Promise<ServiceJob> {
   for (const [flag, variable] of Object.entries(DSN_VARIABLES))
     if (argv.some((word, at) => (word.startsWith(`${flag}=`) || argv[at - 1] === flag) && hasSecret(word)))
       throw wrongCall(
-        `the URL of ${flag} has a password, and every user can read a unit`,
-        `set ${variable} instead, here and in the service's file of variables`,
+        `the ${flag} URL contains a password, and systemd unit files are readable by all users`,
+        `set ${variable} instead, both in this shell and in the service's environment file`,
       )
   const { target } = await databaseOf(options)
   const [read, write] = [readDsn(target.dsn), readDsn(options.writeDsn ? sensitive(options.writeDsn) : target.dsn)]
@@ -31,14 +37,16 @@ export async function describeSyncService(options: SyncOptions, argv: readonly s
     name: 'sync',
     summary: "Keep Vault in sync with Airflow's database",
     login: { role: 'sync', fix: 'run `plenum up`' },
-    // SQLite creates its journal beside the file.
+    // The whole folder must be writable because SQLite creates its journal next to the database file.
     writable: options.bothWays === true && write.kind === 'sqlite' ? [dirname(resolve(write.path))] : [],
     reads: sockets,
     variables: Object.keys(env).filter((name) => SECRET_VARIABLE.test(name) && env[name] !== ''),
   }
 }
 
-/** Also finds `sslpassword=` and the like, which only Python's drivers read. */
+/**
+ * Returns whether a URL contains a secret, including parameters such as `sslpassword=` that only Python drivers use.
+ */
 function hasSecret(url: string): boolean {
   return /:\/\/[^/]*:.*@|[?&][^=&]*(?:pass|pwd|token|secret|%)[^=&]*=/is.test(url)
 }

@@ -1,6 +1,7 @@
 /**
- * Airflow's backend reads its token from a file, where the embedded server's root token must never be. A command that
- * has started that server itself gives the backend a token that can read only the connections under test.
+ * Airflow's backend reads its token from a file, and the embedded server's root token must never be written to that
+ * file. So a command that started the server itself gives the backend a token that can read only the connections under
+ * test.
  */
 import type { Session } from '../../core/entries/find.ts'
 import {
@@ -12,7 +13,10 @@ import {
   writePolicy,
 } from '../../vault/index.ts'
 
-/** `work` gets undefined if the user's own login will do. The token expires with the root token, or after an hour. */
+/**
+ * Runs `work` with a restricted token, or with undefined if the user's own login can be used. The token expires with
+ * the root token or after one hour.
+ */
 export async function withBackendToken<T>(
   { hub, endpoint, client, mount, signal }: Session,
   paths: readonly string[],

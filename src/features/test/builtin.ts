@@ -1,4 +1,7 @@
-/** Tests a connection without Airflow: the login for PostgreSQL, MySQL and HTTP, and reachability for other types. */
+/**
+ * Tests a connection without Airflow. Logs in for PostgreSQL, MySQL and HTTP, and only checks reachability for other
+ * types.
+ */
 import { testLogin } from './database.ts'
 import { testRequest } from './http.ts'
 import { addressOf } from './model/address.ts'
@@ -39,7 +42,7 @@ export async function testReachability(subject: Subject, limits: Limits, note: s
   const address = addressOf(subject)
   if (address === 'no-host') return outcomeOf('none', untested('the connection has no host to connect to'), note)
   if (address === 'no-port')
-    return outcomeOf('none', untested('the connection has no valid port, and its type has no default'), note)
+    return outcomeOf('none', untested('the connection has no valid port, and its type has no default port'), note)
   const failure = await probe(address, limits)
   return outcomeOf('reachability', failure ?? unverified('the port is open; the login was not tested'), note)
 }

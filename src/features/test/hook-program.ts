@@ -1,12 +1,12 @@
 /**
- * The Python program that looks connections up with Airflow's VaultBackend and calls their hooks' `test_connection`.
+ * The Python program that looks up connections with Airflow's VaultBackend and calls `test_connection` on their hooks.
  *
- * Airflow is imported once, with an empty temporary home, so no airflow.cfg, plugin, local settings or database is used.
- * Each test runs in a forked process with its own process group, which is killed at the time limit. A hook gets the
- * connection under test and no other, and none of the user's own credential files.
+ * Airflow is imported once, with an empty temporary home, so no airflow.cfg, plugins, local settings or database are
+ * used. Each test runs in a forked process with its own process group, which is killed on timeout. A hook can access
+ * only the connection under test, and none of the user's own credential files.
  *
- * Invariant: what Airflow and the hooks print is discarded. A hook's message may quote a secret, so it goes only to
- * Plenum, which classifies it.
+ * Invariant: output from Airflow and the hooks is discarded. A hook's result message may contain a secret, so it is
+ * sent only to Plenum, which classifies it.
  */
 export const ANSWER_MARK = 'plenum-answer:'
 

@@ -1,4 +1,6 @@
-/** Runs `hook-program.ts` in a Python that has Airflow, and turns its answers into test results. */
+/**
+ * Runs `hook-program.ts` in a Python interpreter that has Airflow installed, and converts its output to test results.
+ */
 import { shellQuote } from '../../airflow/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { parseRecord } from '../../base/json/record.ts'
@@ -24,17 +26,20 @@ export interface LocalAirflow {
 }
 
 export interface HookOrder extends Limits, LocalAirflow {
-  /** The team whose role makes the lookups, if teams are apart. */
+  /** The team whose role is used for the lookups, if the hub has `teams: apart`. */
   readonly project: string | undefined
   readonly entries: readonly Entry[]
   readonly concurrency: number
   readonly httpPath: string
 }
 
-/** For importing Airflow and the providers. */
+/** The time allowed for importing Airflow and the providers. */
 const STARTUP_MS = 120_000
 
-/** @throws {CommandError | VaultError} 'python-backend-broken' unless every id has an answer */
+/**
+ * Runs the hooks' tests and returns the results by connection ID.
+ * @throws {CommandError | VaultError} 'python-backend-broken' if any result is missing
+ */
 export async function callHooks(session: Session, order: HookOrder): Promise<Map<string, HookAnswer>> {
   const { python, project, entries, concurrency, httpPath, timeoutMs, signal } = order
   const installed = { airflow: order.version, provider: order.provider }
@@ -71,13 +76,16 @@ export async function callHooks(session: Session, order: HookOrder): Promise<Map
   )
   if (ids.every((id) => answers.has(id))) return answers
   const raised = records.find(({ kind }) => kind === 'broken')?.['reason']
-  const reason = typeof raised === 'string' ? `Airflow raised ${raised}` : `it ${failure ?? 'gave no answer'}`
+  const reason = typeof raised === 'string' ? `Airflow raised ${raised}` : `it ${failure ?? 'returned no result'}`
   throw new CommandError('python-backend-broken', `${python} could not run Airflow's hooks: ${reason}`, {
-    hint: 'name another interpreter with --airflow, or use the built-in tests with --no-airflow',
+    hint: 'pass another interpreter with --airflow, or use the built-in tests with --no-airflow',
   })
 }
 
-/** A string says why the hook could not test the connection. */
+/**
+ * Converts a hook's result to a test outcome. Returns a string with the reason if the hook could not test the
+ * connection.
+ */
 export async function judgeAnswer(subject: Subject, answer: HookAnswer, limits: Limits): Promise<TestOutcome | string> {
   const by = (verdict: Verdict, hook: string | null): TestOutcome => ({
     ...verdict,
@@ -93,34 +101,41 @@ export async function judgeAnswer(subject: Subject, answer: HookAnswer, limits: 
     case 'no-provider':
       return `no installed provider has a usable hook for ${visible(subject.type)}`
     case 'no-method':
-      return `${answer.hook} has no test_connection`
+      return `${answer.hook} has no test_connection method`
     case 'skipped':
-      return `${answer.hook}.test_connection is not used, because it ${SKIPPED_TESTERS[answer.hook]}`
+      return `skipped ${answer.hook}.test_connection because it ${SKIPPED_TESTERS[answer.hook]}`
     case 'other-connection':
-      return `the test of ${answer.hook} depends on another connection`
+      return `${answer.hook}.test_connection depends on another connection`
     case 'not-found':
-      return by(failed('lookup', "Airflow's VaultBackend does not get it", '`plenum why` shows the lookup'), null)
+      return by(
+        failed(
+          'lookup',
+          "Airflow's VaultBackend could not retrieve the connection",
+          'run `plenum why` to trace the lookup',
+        ),
+        null,
+      )
     case 'passed':
       return by(judgePassed(subject, answer), answer.hook)
     case 'timeout':
       return by(await orNetwork(addressOf(subject) === 'no-host' ? HOOK_TIMEOUT : FAILURES.silent), answer.hook)
     case 'failed': {
       const known = classifyMessage(answer.message)
-      if (known === 'no-driver') return `the driver of ${answer.hook} is not installed`
+      if (known === 'no-driver') return `the driver for ${answer.hook} is not installed`
       return by(known ?? (await orNetwork(unknownFailure(subject))), answer.hook)
     }
   }
 }
 
-const HOOK_TIMEOUT = failed('hook', 'timed out', '--timeout waits longer')
+const HOOK_TIMEOUT = failed('hook', 'timed out', 'increase --timeout to wait longer')
 
 function unknownFailure({ id, type }: Subject): Verdict {
   return failed(
     'hook',
     "the hook's test failed; its message is hidden because it may contain a secret",
-    // `airflow connections test` would send a POST request.
+    // For HTTP, do not suggest `airflow connections test`, because it sends a POST request.
     type === 'http'
-      ? 'to see it, call HttpHook("GET", ID).run() in `plenum run -- python`'
-      : `to see it, set AIRFLOW__CORE__TEST_CONNECTION=Enabled and run \`plenum run -- airflow connections test ${visible(shellQuote(id))}\``,
+      ? 'to see the message, call HttpHook("GET", ID).run() in `plenum run -- python`'
+      : `to see the message, set AIRFLOW__CORE__TEST_CONNECTION=Enabled and run \`plenum run -- airflow connections test ${visible(shellQuote(id))}\``,
   )
 }

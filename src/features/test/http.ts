@@ -1,7 +1,7 @@
 /**
- * The built-in test for HTTP: a GET request with the connection's credentials, then the same without them.
+ * The built-in test for HTTP: sends a GET request with the connection's credentials, then repeats it without them.
  *
- * Invariant: credentials go only to the connection's own origin. No response body is read.
+ * Invariant: credentials are sent only to the connection's own origin. Response bodies are never read.
  */
 import { request as plainRequest } from 'node:http'
 import { request as tlsRequest } from 'node:https'
@@ -53,7 +53,10 @@ export async function testRequest(request: HttpRequest, env: NodeJS.ProcessEnv, 
   return judgeResponse(request, response.code, 'code' in control ? control.code : undefined)
 }
 
-/** Undefined if a file is missing or is not what it should be. The variables are those that `requests` reads. */
+/**
+ * Reads the CA and client certificate files, honouring the same environment variables as Python's `requests`. Returns
+ * undefined if a file is missing or invalid.
+ */
 function readTlsFiles({ verify, clientFiles }: HttpRequest, env: NodeJS.ProcessEnv): SecureContextOptions | undefined {
   const caFile = verify === true ? env['REQUESTS_CA_BUNDLE'] || env['CURL_CA_BUNDLE'] : verify
   try {
@@ -79,7 +82,7 @@ async function send(url: URL, { headers, tls, idleMs, timeoutMs, signal }: Sendi
   let timer: NodeJS.Timeout | undefined
   const result = await new Promise<Response | Verdict>((resolve) => {
     timer = setTimeout(() => resolve(failed(step, 'timed out', FAILURES.tcpTimeout.hint)), timeoutMs)
-    request.once('timeout', () => resolve(failed(step, 'no response within extra.timeout', 'raise extra.timeout')))
+    request.once('timeout', () => resolve(failed(step, 'no response within extra.timeout', 'increase extra.timeout')))
     request.once('response', ({ statusCode = 0, headers: { location } }) => resolve({ code: statusCode, location }))
     request.on('error', (error) =>
       resolve(

@@ -1,2 +1,2 @@
-/** What other features use of `plenum test`. */
+/** The parts of `plenum test` that other features use. */
 export { testConnections } from './test-connections.ts'

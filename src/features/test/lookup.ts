@@ -1,4 +1,7 @@
-/** Selects the connections to test and reads them from Vault. A value in plenum.yaml is only compared, never used. */
+/**
+ * Selects the connections to test and reads them from Vault. Values in plenum.yaml are only compared with Vault, and
+ * are never used to connect.
+ */
 import { providerOf, readStoredConnection } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError, describeFailure, wrongCall } from '../../base/findings/failure.ts'
@@ -17,10 +20,10 @@ import { denied } from '../../core/entries/refusals.ts'
 import { isSharedWith, projectReading } from '../../core/entries/team-copies.ts'
 
 export interface Selection {
-  /** Default: every connection that the user may see. */
+  /** The IDs of the connections to test. Default: every connection visible to the user. */
   readonly ids?: readonly string[] | undefined
   readonly project?: string | undefined
-  /** Instead of `ids` and `project`: the one connection at this path below the mount. */
+  /** Selects the single connection at this path (relative to the mount), instead of using `ids` and `project`. */
   readonly path?: string | undefined
 }
 
@@ -32,14 +35,17 @@ export interface Found {
 
 export type Lookup = Found | { readonly entry: Entry; readonly verdict: Verdict }
 
-/** @throws {CommandError | VaultError} for an id that is not a connection of the hub, before anything is tested. */
+/**
+ * Reads the selected connections from Vault.
+ * @throws {CommandError | VaultError} if an ID is not one of the hub's connections.
+ */
 export async function lookUp(session: Session, { ids, project, path }: Selection): Promise<Lookup[]> {
   if (path !== undefined) {
     const entry = await connectionAt(session, path)
     if (entry !== undefined) return [await read(session, entry)]
     throw new CommandError(
       'entry-unknown',
-      `${session.environment} has no connection at ${visible(path)} that you may see`,
+      `no connection found at ${visible(path)} in ${session.environment}, or you do not have access to it`,
     )
   }
   const { pace } = session.client
@@ -54,7 +60,7 @@ export async function lookUp(session: Session, { ids, project, path }: Selection
     owner !== project &&
     !(ids !== undefined && declared !== undefined && isSharedWith(declared, project))
   const outside = ids === undefined ? undefined : entries.find(isOutside)
-  if (outside !== undefined) throw wrongCall(`${titleOf(outside)} is not in project ${project}`, 'leave out --project')
+  if (outside !== undefined) throw wrongCall(`${titleOf(outside)} is not in project ${project}`, 'remove --project')
   return mapBounded(
     entries.filter((entry) => !isOutside(entry)),
     pace,
@@ -73,7 +79,7 @@ async function connectionAt({ hub, client, mount, signal }: Session, path: strin
 
 async function connectionNamed(session: Session, name: string, project: string | undefined): Promise<Entry> {
   const { hub } = session
-  // Several teams may have this id.
+  // Several teams may have a connection with this ID, so try the project's own path first.
   if (project !== undefined && hub.teams === 'apart') {
     const own = await connectionAt(session, pathsOfObject(hub, 'connection', { id: name, project }).path)
     if (own !== undefined && isLive(own.stored)) return own
@@ -81,7 +87,10 @@ async function connectionNamed(session: Session, name: string, project: string |
   const entry =
     (await entryNamed(session, `connection:${name}`, 'or-copy')) ?? (await findEntry(session, name, 'or-copy'))
   if (entry.kind === 'connection') return entry
-  throw wrongCall(`${titleOf(entry)} is not a connection`, '`plenum verify` checks the lookup of every entry')
+  throw wrongCall(
+    `${titleOf(entry)} is not a connection`,
+    'run `plenum verify` to check the lookup of any kind of entry',
+  )
 }
 
 async function read(session: Session, entry: Entry): Promise<Lookup> {
@@ -90,27 +99,33 @@ async function read(session: Session, entry: Entry): Promise<Lookup> {
   const secret = await unlessDenied(() => readSecret(client, mount, entry.path, { signal }))
   if (secret === 'hidden') {
     const hint = describeFailure(await denied(session, entry, 'read')).problems[0]?.hint
-    return { entry, verdict: untested('your login may not read its values', hint) }
+    return { entry, verdict: untested("you do not have permission to read this connection's values", hint) }
   }
   if (secret.kind !== 'found') {
     const { message, hint } = missing(session, entry)
     const isNew = entry.stored === undefined && entry.declared?.external === false
     return failure(isNew ? 'declared in plenum.yaml, but not applied to Vault yet' : message, hint)
   }
-  const why = `\`plenum why ${nameOf(session, entry)}\` shows the lookup`
+  const why = `run \`plenum why ${nameOf(session, entry)}\` to trace the lookup`
   const project = projectReading(hub, entry)
   const reader = project === undefined ? centralReader(hub) : readerOfProject(hub, project)
   if (!foldersAsked(hub, reader, 'connection').some((folder) => `${folder}/${entry.id}` === entry.path))
-    return failure('it is stored at a path that Airflow does not read', why)
+    return failure('the connection is stored at a path that Airflow does not read', why)
   const reading = readStoredConnection(entry.id, secret.data, providerOf(hub.airflow.provider).generation)
   if (reading.kind !== 'connection')
-    return failure(`Airflow cannot read it${reading.kind === 'lost' ? `: ${visible(reading.reason)}` : ''}`, why)
+    return failure(
+      `Airflow cannot read the connection${reading.kind === 'lost' ? `: ${visible(reading.reason)}` : ''}`,
+      why,
+    )
   const subject = subjectOf(reading.connection)
-  if (subject.type === '') return failure('it has no conn_type, so Airflow finds no hook for it')
+  if (subject.type === '') return failure('the connection has no conn_type, so Airflow cannot choose a hook')
   return { entry, subject, differs: differingFields(session, entry, fieldsOf(entry, secret.data)) }
 }
 
-/** A field whose source is not available on this machine cannot be compared, and is left out. */
+/**
+ * Returns the fields that differ between plenum.yaml and Vault. Fields whose source is unavailable on this machine are
+ * skipped.
+ */
 function differingFields(session: Session, { declared }: Entry, stored: Values): string[] {
   if (declared === undefined || declared.external) return []
   const uri = declared.fields.has(URI_FIELD) ? resolveOne(session, declared, URI_FIELD) : undefined
@@ -122,7 +137,7 @@ function differingFields(session: Session, { declared }: Entry, stored: Values):
     const wanted = resolved.get(name)
     if (wanted !== undefined)
       return wanted.kind === 'value' ? !isSame(wanted.value, stored.get(name)) : !stored.has(name)
-    // A reference can fill a whole mapping, whose keys are not declared one by one.
+    // A reference can supply a whole mapping, whose keys are then not declared individually.
     return stored.has(name) && ![...declared.fields.keys()].some((outer) => name.startsWith(`${outer}.`))
   })
 }

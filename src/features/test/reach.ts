@@ -9,7 +9,7 @@ export interface Limits {
   readonly signal: AbortSignal
 }
 
-/** Undefined if the port is open. */
+/** Tries to open a TCP connection. Returns the failure, or undefined if the port is open. */
 export async function probe({ host, port }: Address, { timeoutMs, signal }: Limits): Promise<Verdict | undefined> {
   signal.throwIfAborted()
   const socket = connect({ host, port, signal })
@@ -27,7 +27,7 @@ export async function probe({ host, port }: Address, { timeoutMs, signal }: Limi
   return verdict
 }
 
-/** For an error before the TCP connection was open. */
+/** Classifies an error that occurred before the TCP connection was established. */
 export function networkFailure(error: Error): Verdict {
   if ('syscall' in error && error.syscall === 'getaddrinfo') return FAILURES.dns
   return codeOf(error) === 'ETIMEDOUT' ? FAILURES.tcpTimeout : FAILURES.refused

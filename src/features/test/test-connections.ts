@@ -1,8 +1,8 @@
 /**
- * Tests whether connections really connect: with their hooks if Airflow is installed, else with the built-in tests.
+ * Tests whether connections work, using their hooks if Airflow is installed and the built-in tests otherwise.
  *
- * Invariants: `ok` means that a server accepted the connection as Vault has it. Nothing of the repository runs, and no
- * file of this machine is presented as a credential, without the user's consent.
+ * Invariants: `ok` means that a server accepted the connection exactly as it is stored in Vault. No code from the
+ * repository is run, and no local file is used as a credential, without the user's consent.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -29,24 +29,28 @@ import type { Subject } from './model/subject.ts'
 import { projectReading } from '../../core/entries/team-copies.ts'
 
 export interface TestConnectionsOptions extends OperationOptions, Selection {
-  /** The interpreter that has Airflow, or false for the built-in tests alone. Default: the one that is found. */
+  /** A Python interpreter with Airflow installed, or false to use only the built-in tests. Default: auto-detected. */
   readonly python?: string | false | undefined
-  /** For each attempt to connect. */
+  /** The timeout for each connection attempt. */
   readonly timeoutMs: number
-  /** What HTTP connections request, below their base URL. */
+  /** The path to request for HTTP connections, relative to their base URL. */
   readonly httpPath?: string | undefined
 }
 
 export interface TestedConnections {
-  /** Null if no hook was tried. */
+  /** The Airflow installation that was used, or null if no hook was tried. */
   readonly airflow: LocalAirflow | null
   readonly results: readonly ConnectionTest[]
 }
 
 const CONCURRENCY = 8
-const NO_CONSENT = 'its extra can run a program or use credentials of this machine; --trust allows that'
+const NO_CONSENT =
+  "the connection's extra could run a program or use this machine's credentials; pass --trust to allow that"
 
-/** @throws {CommandError | VaultError} if the tests cannot start. A connection that fails is a result. */
+/**
+ * Tests the selected connections. A failed connection is returned as a result and does not throw.
+ * @throws {CommandError | VaultError} if the tests cannot start.
+ */
 export async function testConnections(hub: OpenHub, options: TestConnectionsOptions): Promise<TestedConnections> {
   const { project, observer, signal, python: named } = options
   if (project !== undefined) requireProject(hub.hub, project)
@@ -55,10 +59,10 @@ export async function testConnections(hub: OpenHub, options: TestConnectionsOpti
   const python = named === false || forHooks.length === 0 ? undefined : (named ?? findAirflowPython(hub.env.all()))
   const airflow = python === undefined ? null : await usableAirflow(hub, python, options)
   const answers = airflow === null ? undefined : await askHooks(hub, airflow, forHooks, options)
-  // All questions come before the progress line.
+  // Show all consent prompts before the progress line starts.
   const refused = new Set<Lookup>()
   for (const one of lookups) {
-    // Consent to a hook's test covers the built-in one.
+    // Consent for the hook's test also covers the built-in test.
     if (!('subject' in one) || !hasBuiltinLogin(one.subject.type) || typeof answers?.get(one) === 'object') continue
     if (!(await mayUseMachine(hub, one.subject, 'builtin'))) refused.add(one)
   }
@@ -91,8 +95,8 @@ async function testOne(
   if (isRefused) return testReachability(subject, options, NO_CONSENT)
   const outcome = await testBuiltin(subject, { ...options, env: hub.env.all() })
   if (typeof judged === 'object') return typeof answer === 'object' ? judgeHttp(outcome, judged, answer) : judged
-  // Do not advise --airflow if Airflow was found.
-  const instead = answer === 'no-consent' ? "--trust tests it with Airflow's own driver" : null
+  // Do not suggest --airflow if Airflow was found.
+  const instead = answer === 'no-consent' ? "pass --trust to test with Airflow's own driver" : null
   const hint = answer !== undefined && outcome.hint === USE_AIRFLOW ? instead : outcome.hint
   return { ...outcome, hint, note: [judged ?? [], outcome.note ?? []].flat().join('; ') || null }
 }
@@ -104,7 +108,10 @@ function resultOf(lookup: Lookup, outcome: TestOutcome): ConnectionTest {
   return { id, project, type: subject.storedType, address: shownAddress(subject), ...outcome, differs }
 }
 
-/** An interpreter that the user named has to work. One that was only found is left out if it does not. */
+/**
+ * Checks that the interpreter has Airflow and the HashiCorp provider. If it does not, throws for an interpreter that
+ * the user specified, and returns null for an auto-detected one.
+ */
 async function usableAirflow(
   { hub, env, consent }: OpenHub,
   python: string,
@@ -127,20 +134,23 @@ async function usableAirflow(
       warn(observer, `using the built-in tests: ${python} has Airflow, but not ${PROVIDER_PACKAGE}`, install)
     return null
   }
-  const hint = 'name a Python interpreter that has Airflow'
+  const hint = 'use --airflow to specify a Python interpreter that has Airflow installed'
   if (installed === undefined)
     throw new CommandError('python-not-started', `${python} is not a working Python interpreter`, { hint })
   const lacksAirflow = installed.airflow === undefined
   throw new CommandError(
     'python-backend-broken',
-    `${python} does not have ${lacksAirflow ? 'Airflow' : PROVIDER_PACKAGE}`,
+    `${lacksAirflow ? 'Airflow' : PROVIDER_PACKAGE} is not installed in ${python}`,
     {
       hint: lacksAirflow ? hint : install,
     },
   )
 }
 
-/** Starts Python once for each of Airflow's roles, because one process has one secrets backend. */
+/**
+ * Runs the hooks' tests. Starts one Python process per Vault role that Airflow uses, because a process has only one
+ * secrets backend.
+ */
 async function askHooks(
   hub: OpenHub,
   airflow: LocalAirflow,
@@ -152,7 +162,8 @@ async function askHooks(
   const allowed = found.filter((one) => !answers.has(one))
   const teamOf = ({ entry }: Found): string | undefined =>
     hub.hub.teams === 'apart' ? projectReading(hub.hub, entry) : undefined
-  // Airflow's backend needs a server that listens, which a copy of the store in memory does not.
+  // Open the session in 'change' mode because Airflow's backend needs a listening server, which an in-memory copy of
+  // the store does not provide.
   await inSession(hub, { observer, signal }, 'change', (session) =>
     withStep(observer, "Airflow's hooks", async (onProgress) => {
       for (const project of new Set(allowed.map(teamOf))) {
@@ -168,7 +179,10 @@ async function askHooks(
   return answers
 }
 
-/** Whoever may edit a connection chooses its `extra`, so a changed value needs new consent. */
+/**
+ * Asks for consent if the test could run a program or use local credentials. Anyone who can edit the connection
+ * controls its `extra`, so a changed value requires new consent.
+ */
 async function mayUseMachine({ hub, consent }: OpenHub, subject: Subject, by: 'hook' | 'builtin'): Promise<boolean> {
   const keys = localKeysOf(subject, by)
   if (keys.length === 0 || consent === undefined) return true

@@ -1,4 +1,4 @@
-/** Lists and withdraws the user's consent to the servers and commands that folders name. */
+/** Lists and withdraws the user's consent to the servers and commands that a folder's files specify. */
 import { rmSync } from 'node:fs'
 import { isInside } from '../../base/system/programs.ts'
 import { configFolder } from '../../core/runtime/config-folder.ts'
@@ -8,7 +8,7 @@ export function listConsents(env: NodeJS.ProcessEnv): ConsentRecord[] {
   return inOrder([...readConsents(configFolder({ env })).values()])
 }
 
-/** Removes the records of `folder` and of the folders below it, and returns them. The folder need not exist any more. */
+/** Removes and returns the consent records of `folder` and its subfolders. The folder may no longer exist. */
 export function withdrawConsents(folder: string, env: NodeJS.ProcessEnv): ConsentRecord[] {
   const root = realPath(folder)
   const found = [...readConsents(configFolder({ env }))].filter(([, record]) => isInside(root, record.folder))

@@ -1,4 +1,7 @@
-/** What a local `plenum ui` does for the web UI because a browser cannot. `local.ts` decides who may ask, and as whom. */
+/**
+ * Actions that a local `plenum ui` runs for the web UI because a browser cannot. `local.ts` decides who may request
+ * them and which token they run with.
+ */
 import { z } from 'zod'
 import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -10,7 +13,7 @@ import { declaredProjects } from './declared.ts'
 
 type Work<Response> = (hub: OpenHub, signal: AbortSignal) => Promise<Response>
 
-/** Returns undefined for a request that is not valid. */
+/** Validates a request and returns the work to run, or undefined if the request is invalid. */
 type Action<Response> = (request: unknown) => Work<Response> | undefined
 
 function action<Request, Response>(
@@ -36,10 +39,10 @@ const DECLARATIONS = z.strictObject({
 
 const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name]['response']> } = {
   test: action(z.strictObject({ path: z.string() }), ({ path }) => async (hub, signal) => {
-    // Airflow's hooks would run this machine's Python, and log in with Airflow's own role.
+    // Airflow's hooks are disabled because they would run this machine's Python and log in with Airflow's own role.
     const options = { path, python: false, timeoutMs: CONNECT_TIMEOUT_MS, observer: silent, signal } as const
     const [result] = (await testConnections(hub, options)).results
-    if (result === undefined) throw new RangeError('a test by path has one result')
+    if (result === undefined) throw new RangeError('expected one result when testing a connection by path')
     return result
   }),
   status: action(

@@ -1,4 +1,7 @@
-/** What plenum.yaml declares now. An environment's catalogs have only what it declared at the last apply there. */
+/**
+ * Reads the entries that plenum.yaml currently declares. An environment's catalogs only contain what was declared at
+ * its last apply.
+ */
 import { rightsOn } from '../../core/apply/index.ts'
 import { inSession } from '../../core/entries/find.ts'
 import { silent } from '../../core/runtime/observer.ts'
@@ -6,7 +9,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { catalogOf, catalogPath, projectsLeftOut, vaultNameOf } from '../../hub/index.ts'
 import type { DeclaredProject } from '../../hub/ui-format.ts'
 
-/** Only the projects whose catalog the token may read. */
+/** Returns the declared entries of each project whose catalog the token may read. */
 export function declaredProjects(open: OpenHub, signal: AbortSignal): Promise<DeclaredProject[]> {
   return inSession(open, { observer: silent, signal }, 'look', async ({ hub, client, mount }) => {
     const leftOut = projectsLeftOut(hub)

@@ -1,8 +1,8 @@
 /**
- * How `plenum ui` reaches the Vault of one environment. The Vault is located with the first request, and again when an
- * embedded server has started or stopped: another program may have that port by then.
+ * Connects `plenum ui` to the Vault of one environment. The Vault is located on the first request, and again after an
+ * embedded server starts or stops, because another program may have taken the old port.
  *
- * The `VAULT_*` variables describe one Vault, so they count only for the chosen environment.
+ * The `VAULT_*` variables describe a single Vault, so they apply only to the selected environment.
  */
 import { createHash } from 'node:crypto'
 import { isConfined } from '../../hub/index.ts'
@@ -27,13 +27,16 @@ interface Connection {
 }
 
 export interface ReachedVault extends Connection {
-  /** Opened for this environment. */
+  /** The hub, opened for this environment. */
   readonly hub: OpenHub
-  /** Set while the store of a stopped embedded server is borrowed. */
+  /** Set while this process has temporarily opened the store of a stopped embedded server. */
   readonly server: Unlisted | undefined
 }
 
-/** Only a local `plenum ui` opens the stores of stopped embedded servers. */
+/**
+ * Creates an `EnvironmentVault` for each environment. Only a local `plenum ui` opens the stores of stopped embedded
+ * servers.
+ */
 export function vaultsOf(chosen: OpenHub, isLocal: boolean, observer: Observer): Vaults {
   const variables = Object.entries(chosen.env.all()).filter(([name]) => !/^(?:VAULT|BAO|PLENUM_VAULT)_/.test(name))
   const env = envSourceOf({ processEnv: Object.fromEntries(variables) })
@@ -55,7 +58,7 @@ export class EnvironmentVault {
   readonly hub: OpenHub
   /** See `UiEnvironment.id`. */
   readonly id: string
-  /** Equal in two processes if they reach the same Vault with the same TLS settings. */
+  /** A hash that is equal in two processes if they connect to the same Vault with the same TLS settings. */
   readonly fingerprint: string
   readonly #env: NodeJS.ProcessEnv
   readonly #store: BorrowedStore | undefined
@@ -80,7 +83,10 @@ export class EnvironmentVault {
     return { name: this.hub.environment, address: this.#address(), id: this.id, kind, store }
   }
 
-  /** @throws {CommandError | VaultUsageError} if there is no embedded server to use, or a setting cannot be used */
+  /**
+   * Connects to the Vault and runs `work`.
+   * @throws {CommandError | VaultUsageError} if no embedded server is available or a setting is invalid
+   */
   async use<T>(work: (vault: ReachedVault) => Promise<T>): Promise<T> {
     const reach = async (server?: Unlisted): Promise<ReachedVault> => {
       const hub = { ...this.hub, borrowed: server && { address: server.address, storeId: server.storeId } }
@@ -124,7 +130,7 @@ export class EnvironmentVault {
   async #disconnect(): Promise<void> {
     const known = this.#known
     this.#known = undefined
-    // A failed connection was reported to the request that made it.
+    // Ignore a failed connection: its error was already reported to the request that opened it.
     const [result] = await Promise.allSettled([known?.connection])
     if (result.status === 'fulfilled') await result.value?.relay.close()
   }

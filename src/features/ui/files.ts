@@ -1,10 +1,12 @@
-/** The files of the page. They are read once, at the start, so no text of a request ever becomes a path on the disk. */
+/**
+ * The static files of the web UI. They are read once at startup, so no part of a request is ever used as a file path.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { extname, join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Reply } from './reply.ts'
 
-/** The package is three folders up, both in the sources and when it is built. */
+/** The built web UI. The package root is three folders up, both in the sources and in the build output. */
 const BUILT = join(import.meta.dirname, '../../../dist/web')
 
 const TYPES: ReadonlyMap<string, string> = new Map([
@@ -16,7 +18,11 @@ const TYPES: ReadonlyMap<string, string> = new Map([
   ['.woff2', 'font/woff2'],
 ])
 
-/** A name that is no file is one of the page's own addresses, and gets index.html. @throws {CommandError} */
+/**
+ * Loads the web UI's files and returns a function that serves them by name. Any other name is treated as a client-side
+ * route and gets index.html.
+ * @throws {CommandError}
+ */
 export function readPage(folder: string = BUILT): (name: string) => Reply {
   const files = new Map<string, Reply>()
   for (const entry of existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : []) {
@@ -30,8 +36,8 @@ export function readPage(folder: string = BUILT): (name: string) => Reply {
   }
   const index = files.get('index.html')
   if (index === undefined)
-    throw new CommandError('ui-not-built', `the files of the page are not in ${folder}`, {
-      hint: 'in a clone `npm run build` makes them; otherwise install Plenum again',
+    throw new CommandError('ui-not-built', `web UI files not found in ${folder}`, {
+      hint: 'in a git clone, run `npm run build`; otherwise reinstall Plenum',
     })
   return (name) => files.get(name) ?? index
 }

@@ -1,12 +1,13 @@
 /**
- * Signs the person who ran `plenum ui` in to the web UI. Each environment's Vault wraps a token, and the wrapping tokens
- * are in the fragment of a link that works once, for a minute:
+ * Signs the user who ran `plenum ui` in to the web UI. Each environment's Vault wraps a token, and the wrapping tokens
+ * go in the fragment of a single-use link that is valid for one minute:
  *
- *   /ui/sign-in[?env=<chosen>]#wrap=<for the chosen one>[&wrap.<other>=…]
+ *   /ui/sign-in[?env=<selected>]#wrap=<for the selected environment>[&wrap.<other>=…]
  *
- * The browser is given a private file that redirects there, because every user of the machine can read command lines.
+ * The browser is opened on a private file that redirects to the link, because every user of the machine can read
+ * command lines.
  *
- * Invariant: no login is made to a remote environment that `-e` did not name.
+ * Invariant: Plenum never logs in to a remote environment that was not selected with `-e`.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -24,7 +25,7 @@ const VALID_SECONDS = 60
 
 export interface HandOver {
   readonly link: Sensitive<string>
-  /** An HTML file of mode 0600 that redirects to the link. It is removed when the link has expired. */
+  /** An HTML file with mode 0600 that redirects to the link. The file is removed when the link expires. */
   readonly file: string
   /** The environments that the link signs in to. */
   readonly environments: readonly string[]
@@ -43,14 +44,19 @@ export interface HandOverTarget {
   readonly folder?: string
 }
 
-/** The chosen environment first, then the embedded ones that have a store. */
+/**
+ * Returns the Vaults to sign in to: the selected environment first, then the embedded environments that have a store.
+ */
 export function vaultsToSignIn(vaults: Vaults, chosen: string): EnvironmentVault[] {
   const all = [...vaults.values()]
   const isChosen = ({ hub }: EnvironmentVault): boolean => hub.environment === chosen
   return [...all.filter(isChosen), ...all.filter((one) => !isChosen(one) && one.describe().store === 'exists')]
 }
 
-/** An environment that fails is left out with a warning. Undefined if none is left. */
+/**
+ * Creates the sign-in link. Skips an environment with a warning if its login fails, and returns undefined if all logins
+ * fail.
+ */
 export async function handOver(
   vaults: Vaults,
   chosen: string,

@@ -1,8 +1,9 @@
 /**
- * Lets a second `plenum ui` find the one that already serves the hub.
+ * Lets a second `plenum ui` find the instance that already serves the hub.
  *
- * Invariant: a record outlives a killed process, and any program may take its port. So the server must sign a random
- * challenge with the key in the record before it gets a link. It never hands out a login: the caller makes its own.
+ * Invariant: a server gets a sign-in link only after it has signed a random challenge with the key in its record. The
+ * record of a killed process stays on disk, and any program may then take its port. The server never issues tokens: the
+ * second `plenum ui` logs in by itself.
  */
 import { createHmac, randomBytes } from 'node:crypto'
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
@@ -24,10 +25,13 @@ const INSTANCE = z.object({
   host: z.string(),
   port: z.int(),
   environment: z.string(),
-  /** `EnvironmentVault.fingerprint`, by environment. */
+  /** The `EnvironmentVault.fingerprint` of each environment. */
   vaults: z.record(z.string(), z.string()),
   key: z.string(),
-  /** For the sign-in files of later commands, which exit before they could remove them. */
+  /**
+   * Where later `plenum ui` commands write their sign-in files, because they exit too early to remove the files
+   * themselves.
+   */
   folder: z.string(),
 })
 
@@ -40,7 +44,7 @@ export interface Announcement {
   withdraw(): void
 }
 
-/** A process that is suspended accepts the connection and never responds. */
+/** A timeout is needed because a suspended process accepts the connection but never responds. */
 const TIMEOUT_MS = 5000
 
 export function announce(
@@ -68,7 +72,10 @@ export function announce(
   }
 }
 
-/** One that listens at the `wanted` place, if any is given, and reaches the Vaults that this process would sign in to. */
+/**
+ * Finds a running instance that listens on the `wanted` host and port (if specified) and uses the same Vaults that this
+ * process would sign in to.
+ */
 export async function findInstance(hub: OpenHub, vaults: Vaults, wanted: PlaceOptions): Promise<Instance | undefined> {
   const needed = vaultsToSignIn(vaults, hub.environment)
   const names = existsSync(recordsOf(hub)) ? readdirSync(recordsOf(hub)) : []
@@ -83,7 +90,7 @@ export async function findInstance(hub: OpenHub, vaults: Vaults, wanted: PlaceOp
       (wanted.port ?? port) === port &&
       (wanted.host ?? host) === host &&
       needed.every((vault) => found.vaults[vault.hub.environment] === vault.fingerprint)
-    // A cleaner of old temporary files may have removed the folder.
+    // A temporary-file cleaner may have removed the folder.
     if (fits && (await holdsKey(found))) return { pid, origin, environment, ...(existsSync(folder) && { folder }) }
   }
   return undefined
@@ -97,7 +104,7 @@ async function holdsKey({ origin, key }: { origin: string; key: string }): Promi
     await response.body?.cancel()
     return response.headers.get(SIGNATURE_HEADER) === signature(key, challenge)
   } catch (error) {
-    // Nothing listens, it is no HTTP server, or it is silent.
+    // Nothing is listening, the listener is not an HTTP server, or the request timed out.
     if (error instanceof TypeError || error instanceof DOMException) return false
     throw error
   }

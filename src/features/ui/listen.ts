@@ -1,4 +1,4 @@
-/** Opens the socket of the page. A client that is slow or silent cannot hold a connection for good. */
+/** Opens the listening socket of the web UI. Timeouts keep a slow or idle client from holding a connection forever. */
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
@@ -14,14 +14,20 @@ const MAX_SILENCE_MS = 120_000
 interface Listening {
   readonly server: Server
   readonly port: number
-  /** Ends every connection at once. */
+  /** Stops listening and closes all connections immediately. */
   readonly close: () => Promise<void>
 }
 
-/** Nearby ports come first: a tab keeps its session only if the next start gets the same address. */
+/**
+ * Nearby ports are tried before a random port, because a browser tab keeps its session only if the server restarts on
+ * the same address.
+ */
 const NEARBY_PORTS = 10
 
-/** Takes one of the next ports, or any, if the port is in use. @throws {CommandError} */
+/**
+ * Listens on the specified port. If that port is in use, tries the next few ports and then any free port.
+ * @throws {CommandError}
+ */
 export async function listenNear(place: UiAddress, skipped = 0): Promise<Listening> {
   if (skipped === NEARBY_PORTS) return listenAt({ ...place, port: 0 })
   return listenAt({ ...place, port: place.port + skipped }).catch((error: unknown) => {
@@ -35,7 +41,7 @@ export async function listenAt({ host, port, tls }: UiAddress): Promise<Listenin
   const server = tls === undefined ? createServer(LIMITS) : withTls(tls)
   server.maxConnections = MAX_CONNECTIONS
   server.timeout = MAX_SILENCE_MS
-  // `closeAllConnections` does not know those whose TLS handshake is under way.
+  // Track the sockets here, because `closeAllConnections` misses those that are still in the TLS handshake.
   const sockets = new Set<Socket>()
   server.on('connection', (socket) => sockets.add(socket.once('close', () => sockets.delete(socket))))
   try {
@@ -62,9 +68,13 @@ function withTls(files: NonNullable<UiAddress['tls']>): Server {
     const [cert, key] = [readBytes(files.cert), readBytes(files.key)]
     return createTlsServer({ ...LIMITS, cert, key, minVersion: 'TLSv1.2', handshakeTimeout: LIMITS.headersTimeout })
   } catch (cause) {
-    throw new CommandError('listen-tls', `${files.cert} and ${files.key} cannot be used: ${(cause as Error).message}`, {
-      hint: 'give both as PEM files that belong together; the key must not have a passphrase',
-      cause,
-    })
+    throw new CommandError(
+      'listen-tls',
+      `cannot use TLS certificate ${files.cert} with key ${files.key}: ${(cause as Error).message}`,
+      {
+        hint: 'pass a certificate and its matching key as PEM files; the key must not have a passphrase',
+        cause,
+      },
+    )
   }
 }

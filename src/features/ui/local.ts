@@ -1,8 +1,8 @@
 /**
- * Answers `POST /local/<env>/<action>`, within limits of size, time and concurrency.
+ * Handles `POST /local/<env>/<action>`, with limits on size, time and concurrency.
  *
- * Invariant: an action runs with the token of the request and no other login. It starts no program, presents
- * no credential of this machine to the host of a connection, and never prompts.
+ * Invariant: an action runs only with the token from the request. It never starts a program, sends this machine's
+ * credentials to a connection's host, or prompts.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { isDeepStrictEqual } from 'node:util'
@@ -25,7 +25,10 @@ export type LocalRoutes = (route: ToLocal, response: ServerResponse) => Promise<
 const MAX_BODY_BYTES = 8192
 const MAX_RUNNING = 8
 
-/** The proxy sends the same token to the same Vault, so that needs no question. Everything else is refused. */
+/**
+ * Allows connecting to Vault without a prompt, because the proxy already sends the same token to the same Vault. Denies
+ * everything else.
+ */
 const ONLY_VAULT: Consent = {
   obtain: async ({ kind }) => kind === 'server',
   isWithheld: ({ kind }) => kind !== 'server',
@@ -35,10 +38,10 @@ export function localRoutes(vaults: Vaults, timeoutMs: number): LocalRoutes {
   let running = 0
   return async ({ environment, action }, response) => {
     const request = response.req
-    if (isForwarded(request)) return refusal(404, 'actions do not run for requests that come through a proxy')
+    if (isForwarded(request)) return refusal(404, 'actions are not available through a proxy')
     const vault = vaults.get(environment)
     const prepare = ACTIONS.get(action)
-    if (vault === undefined || prepare === undefined) return refusal(404, 'there is no such environment or action')
+    if (vault === undefined || prepare === undefined) return refusal(404, 'unknown environment or action')
     const token = request.headers['x-vault-token']
     if (typeof token !== 'string' || !/^[!-~]+$/.test(token)) return refusal(403, 'sign in first')
     const left = new AbortController()
@@ -46,13 +49,14 @@ export function localRoutes(vaults: Vaults, timeoutMs: number): LocalRoutes {
     const body = await readBody(request, MAX_BODY_BYTES)
     if (!Buffer.isBuffer(body)) return body
     const work = prepare(parseRecord(body.toString()))
-    if (work === undefined) return refusal(400, 'the body is not valid for this action')
+    if (work === undefined) return refusal(400, 'invalid request body for this action')
     if (running >= MAX_RUNNING) return refusal(429, 'too many checks are running; try again in a moment')
 
     const signal = AbortSignal.any([left.signal, AbortSignal.timeout(timeoutMs)])
     const asVisitor = { consent: ONLY_VAULT, onlyToken: sensitive(token) }
     running += 1
-    // A database driver may outlast the signal by its own timeout, and keeps its place until then.
+    // A database driver may keep running after the abort until its own timeout. The action counts towards the limit
+    // until then.
     const done = vault
       .use(async ({ hub }) => work(await reopenSignedIn({ ...hub, ...asVisitor }, signal), signal))
       .finally(() => (running -= 1))
@@ -64,20 +68,28 @@ export function localRoutes(vaults: Vaults, timeoutMs: number): LocalRoutes {
   }
 }
 
-/** A reverse proxy in front of a `plenum ui` without `--url` serves other people. */
+/** Checks for reverse proxy headers. Behind a proxy, even a `plenum ui` without `--url` may be serving other users. */
 function isForwarded({ headers }: IncomingMessage): boolean {
   return Object.keys(headers).some((name) => /^(?:forwarded|via|x-real-ip|x-forwarded-.+)$/.test(name))
 }
 
-/** Vault checks the token first, so that nobody else learns anything, not even the errors in plenum.yaml. */
+/**
+ * Verifies the token with Vault, then reloads the hub. The token is checked first so that an unauthenticated caller
+ * learns nothing, not even the errors in plenum.yaml.
+ */
 async function reopenSignedIn(hub: OpenHub, signal: AbortSignal): Promise<OpenHub> {
   await withVault({ hub, observer: silent, work: (_, client) => lookupSelf(client, signal) })
   const current = reopenHub(hub, 'unchecked')
-  // The token is for the Vault that the proxy uses. After a checkout, plenum.yaml may name a stranger's.
+  // The token belongs to the Vault that the proxy uses. After a git checkout, plenum.yaml may point to an untrusted
+  // Vault.
   if (isDeepStrictEqual(vaultOf(current), vaultOf(hub))) return current
-  throw new CommandError('ui-hub-changed', `plenum.yaml now names another Vault, hub or mount for ${hub.environment}`, {
-    hint: 'restart `plenum ui`',
-  })
+  throw new CommandError(
+    'ui-hub-changed',
+    `the Vault address, hub name or mount of ${hub.environment} has changed in plenum.yaml`,
+    {
+      hint: 'restart `plenum ui`',
+    },
+  )
 }
 
 function vaultOf({ hub, target, run }: OpenHub): unknown[] {
@@ -99,6 +111,6 @@ function refusalFor(error: unknown): Reply {
   const [problem] = describeFailure(error).problems
   if (problem === undefined || problem.code === 'internal') throw error
   const { code, message, hint } = problem
-  if (code === 'vault-denied') return refusal(403, 'Vault refused your token')
+  if (code === 'vault-denied') return refusal(403, 'Vault rejected your token')
   return refusal(422, hint === undefined ? message : `${message}; ${hint}`)
 }

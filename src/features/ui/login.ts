@@ -1,8 +1,9 @@
 /**
  * Gets a token for the web UI with this process's credentials.
  *
- * Invariant: signing out of the web UI never revokes a token that the person had before. The web UI gets a new login or a
- * child token. Only if Vault allows neither is the person's own token lent, and marked so that it is not revoked.
+ * Invariant: signing out of the web UI never revokes a token that the user already had. The web UI gets a new login or
+ * a child token. If Vault allows neither, the web UI borrows the user's own token, which is flagged with `isLent` so
+ * that it is not revoked.
  */
 import { accessOf, roleOf, SESSION } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -21,7 +22,10 @@ export interface Login {
 
 const LIFE = { ttl: `${SESSION.token_ttl}s`, explicit_max_ttl: `${SESSION.token_max_ttl}s` }
 
-/** `work` gets a client with the login's token. @throws {CommandError | VaultError} if there is no login that works */
+/**
+ * Logs in and runs `work` with a client that uses the login's token.
+ * @throws {CommandError | VaultError} if the login fails
+ */
 export async function withLogin<T>(
   { hub, server }: Pick<ReachedVault, 'hub' | 'server'>,
   signal: AbortSignal,
@@ -29,7 +33,8 @@ export async function withLogin<T>(
 ): Promise<T> {
   const endpoint = await endpointOf(hub)
   const login = await logIn(hub, endpoint, signal).catch(async (error: unknown): Promise<Login> => {
-    // The operator's secret ID expires, and only `up` and `run` issue one. Commands open a stopped store with its key too.
+    // The operator's secret ID expires, and only `up` and `run` issue a new one. Fall back to root access through the
+    // store's key, as other commands do for a stopped server.
     const isRefused = error instanceof CommandError || isRefusal(error)
     if (server === undefined || !isRefused || loginSource(hub, endpoint) !== 'embedded') throw error
     const { name, policies } = roleOf(accessOf(hub.hub, hub.target), { kind: 'operator' })
@@ -39,7 +44,10 @@ export async function withLogin<T>(
   return withClient(openClient(endpoint, staticToken(login.token)), (client) => work(login, client))
 }
 
-/** For a login that the person did not ask for by name. It goes only to their own embedded server, and never prompts. */
+/**
+ * Returns the hub with all consent denied, for a login that the user did not explicitly request. Such a login can only
+ * reach the user's own embedded server, and never prompts.
+ */
 export function withoutConsent(hub: OpenHub): OpenHub {
   return { ...hub, consent: { obtain: async () => false, isWithheld: () => true } }
 }
@@ -53,10 +61,10 @@ async function logIn(hub: OpenHub, endpoint: Endpoint, signal: AbortSignal): Pro
   })
 }
 
-/** Undefined if the token's policies do not allow children, or its type has none. */
+/** Creates a child token. Returns undefined if the token's policies or type do not allow child tokens. */
 async function childOf(client: VaultClient, signal: AbortSignal): Promise<Sensitive<string> | undefined> {
   const { displayName, metadata } = await lookupSelf(client, signal)
-  // The audit log names the caller by these, and `plenum revoke` finds a person's invite links there.
+  // The audit log identifies the caller by these keys, and `plenum revoke` uses that log to find a user's invite links.
   const meta = Object.fromEntries(Object.entries(metadata).filter(([key]) => ['username', 'role_name'].includes(key)))
   try {
     return await createChildToken(client, { ...LIFE, display_name: displayName, meta }, signal)

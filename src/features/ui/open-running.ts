@@ -9,12 +9,15 @@ import { findInstance } from './instances.ts'
 export interface RunningUi {
   readonly pid: number
   readonly address: string
-  /** The sign-in screen of the chosen environment. */
+  /** The URL of the sign-in screen for the selected environment. */
   readonly signIn: string
   readonly handOver: HandOver | undefined
 }
 
-/** Undefined if none runs that fits the options. @throws {CommandError} */
+/**
+ * Finds a running `plenum ui` and creates a sign-in link for it. Returns undefined if no instance matches the options.
+ * @throws {CommandError}
+ */
 export async function openRunning(
   hub: OpenHub,
   options: PlaceOptions & OperationOptions,
@@ -25,7 +28,7 @@ export async function openRunning(
   try {
     const found = await findInstance(hub, vaults, options)
     if (found === undefined) return undefined
-    // Fails as the first `plenum ui` would, if the environment was never started.
+    // If the environment was never started, fail with the same error as a newly started `plenum ui`.
     await vaults.get(environment)?.use(async () => undefined)
     const { pid, origin: address } = found
     return {

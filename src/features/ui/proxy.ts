@@ -1,7 +1,8 @@
 /**
- * Passes one request of the page on to Vault, within limits of size and time.
+ * Forwards a request from the web UI to Vault, with limits on size and time.
  *
- * Invariant: the request gains no right on the way. It gets no token, and cannot log in with this machine's certificate.
+ * Invariant: the proxy never adds permissions to a request. It adds no token, and does not allow logins with this
+ * machine's client certificate.
  */
 import { isUtf8 } from 'node:buffer'
 import type { IncomingMessage, ServerResponse } from 'node:http'
@@ -10,10 +11,13 @@ import type { EnvironmentVault } from './environment-vault.ts'
 import { refusal, type Reply } from './reply.ts'
 import { mayBeCertificateLogin, type ToVault } from './route.ts'
 
-/** Vault on raft stores 1 MiB in an entry; the rest is room for JSON's escapes. */
+/** Vault's Raft storage allows 1 MiB per entry. The rest leaves room for JSON escaping. */
 const MAX_BODY_BYTES = 4 * 1024 * 1024
 
-/** A response that is too large is no outage: one team can cause it, and the web UI then goes on without that response. */
+/**
+ * HTTP statuses by error code. An oversized response is not reported as an outage: a single team can cause one, and the
+ * web UI continues without it.
+ */
 const STATUSES: Readonly<Record<string, number>> = { 'vault-timeout': 504, 'vault-too-large': 413 }
 
 interface Passage {
@@ -29,14 +33,17 @@ export async function passOn(
 ): Promise<Reply> {
   const bytes = await readBody(response.req, MAX_BODY_BYTES)
   if (!Buffer.isBuffer(bytes)) return bytes
-  if (!isUtf8(bytes)) return refusal(400, 'the body is not UTF-8')
+  if (!isUtf8(bytes)) return refusal(400, 'the request body is not valid UTF-8')
   const ending = new AbortController()
   const timer = setTimeout(() => ending.abort(), timeoutMs)
   response.once('close', () => ending.abort())
   try {
     return await vault.use(async ({ relay, hasCertificate }) => {
       if (hasCertificate && mayBeCertificateLogin(path, kvMount))
-        return refusal(403, 'this login is not passed on, because it could use the client certificate of plenum ui')
+        return refusal(
+          403,
+          'this login is blocked because it could use the client certificate that plenum ui connects with',
+        )
       const body = bytes.length === 0 ? undefined : bytes.toString()
       const request = { method, path, query, headers, body, signal: ending.signal }
       const { status, text, retryAfter, index } = await relay.pass(request)
@@ -52,7 +59,10 @@ export async function passOn(
   }
 }
 
-/** What comes beyond the limit is read and dropped, so that the sender gets to see the refusal. */
+/**
+ * Reads the request body, or returns an error reply. Data beyond `maxBytes` is read and discarded, so that the client
+ * still receives the error.
+ */
 export function readBody(request: IncomingMessage, maxBytes: number): Promise<Buffer | Reply> {
   return new Promise((resolve) => {
     const chunks: Buffer[] = []
@@ -60,9 +70,9 @@ export function readBody(request: IncomingMessage, maxBytes: number): Promise<Bu
     request.on('data', (chunk: Buffer) => {
       size += chunk.length
       if (size <= maxBytes) chunks.push(chunk)
-      else resolve(refusal(413, `a request may have at most ${maxBytes} bytes`))
+      else resolve(refusal(413, `the request body exceeds the limit of ${maxBytes} bytes`))
     })
     request.once('end', () => resolve(Buffer.concat(chunks)))
-    request.once('error', () => resolve(refusal(400, 'the request broke off')))
+    request.once('error', () => resolve(refusal(400, 'the request was interrupted')))
   })
 }

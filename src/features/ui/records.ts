@@ -1,8 +1,9 @@
 /**
- * What local `plenum ui` processes keep about a hub, in the user's configuration folder, where no repository can write:
+ * Per-hub state of local `plenum ui` processes. It is stored in the user's configuration folder, where no repository
+ * can write:
  *
  *   ui/<digest of the hub's folder>/<port>.json    a running process, see instances.ts
- *   ui/<digest of the hub's folder>/signed-out     IDs of sessions, one on each line
+ *   ui/<digest of the hub's folder>/signed-out     session IDs, one per line
  */
 import { createHash } from 'node:crypto'
 import { existsSync, realpathSync } from 'node:fs'
@@ -24,13 +25,13 @@ export function writeRecord(hub: OpenHub, name: string, text: string): string {
   return file
 }
 
-/** Empty if there is no such file. */
+/** Returns the contents of a record file, or an empty string if the file does not exist. */
 export function readRecord(hub: OpenHub, name: string): string {
   const file = join(recordsOf(hub), name)
   return existsSync(file) ? readStoredFile(file, MAX_RECORD_SIZE).toString() : ''
 }
 
-/** See `UiHub.signedOut`. */
+/** Returns the IDs of the sessions that have signed out. See `UiHub.signedOut`. */
 export function readSignedOut(hub: OpenHub): string[] {
   return readRecord(hub, 'signed-out').match(/^[\da-f-]{36}$/gm) ?? []
 }

@@ -1,4 +1,4 @@
-/** The thread of refresh.ts. It posts one message: what went wrong, or undefined. */
+/** The worker thread for refresh.ts. It posts one message: the error text, or undefined on success. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { sensitive } from '../../base/sensitive/index.ts'

@@ -1,6 +1,6 @@
 /**
- * Publishes the indexes of the embedded environments again, so that the web UI shows the DAG usage of the files as they
- * are now. Parsing DAG code would block the server's requests, so it runs in a thread.
+ * Republishes the indexes of the embedded environments, so that the web UI shows DAG usage for the current files. The
+ * work runs in a worker thread because parsing DAG code would block the server's requests.
  */
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
@@ -12,7 +12,10 @@ import { vaultsToSignIn } from './hand-over.ts'
 import { withLogin, withoutConsent } from './login.ts'
 import type { RefreshJob } from './refresh-thread.ts'
 
-/** A failure only warns: the web UI shows the age of what it has. */
+/**
+ * Refreshes the index of each embedded environment. A failure is only a warning, because the web UI shows how old its
+ * data is.
+ */
 export async function refreshIndexes(
   vaults: Vaults,
   chosen: string,
@@ -32,11 +35,11 @@ export async function refreshIndexes(
       )
       .catch((error: unknown) => describeFailure(error).problems[0]?.message)
     if (signal.aborted) return
-    if (problem !== undefined) warn(observer, `DAG usage in ${environment} was not refreshed: ${problem}`)
+    if (problem !== undefined) warn(observer, `could not refresh DAG usage in ${environment}: ${problem}`)
   }
 }
 
-/** Returns what went wrong, if anything. */
+/** Runs the job in a worker thread. Returns the error message, or undefined on success. */
 async function inThread(workerData: RefreshJob, signal: AbortSignal): Promise<string | undefined> {
   const thread = new Worker(new URL('./refresh-thread.js', import.meta.url), { workerData, execArgv: [] })
   try {

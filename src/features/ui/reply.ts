@@ -1,10 +1,10 @@
-/** An answer of `plenum ui`. Every one carries the same security headers, be it a file, Vault's answer or a refusal. */
+/** HTTP responses of `plenum ui`. Files, proxied Vault responses and errors all get the same security headers. */
 import type { ServerResponse } from 'node:http'
 
 export interface Reply {
   readonly status: number
   readonly body: string | Buffer
-  /** Without a `content-type` the body counts as JSON, so that no browser shows an answer of Vault as a page. */
+  /** The default `content-type` is JSON, so that a browser never renders a Vault response as HTML. */
   readonly headers?: Readonly<Record<string, string | undefined>>
 }
 
@@ -18,7 +18,7 @@ export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
   'Cache-Control': 'no-store',
 }
 
-/** Has the form of Vault's errors, so the page reads both alike. */
+/** Builds an error reply in Vault's error format, so that the web UI can parse both the same way. */
 export function refusal(status: number, why: string): Reply {
   return { status, body: JSON.stringify({ errors: [why] }) }
 }

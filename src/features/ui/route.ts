@@ -1,8 +1,9 @@
 /**
- * Decides what a request to `plenum ui` asks for, or why it is refused. Pure.
+ * Routes a request to `plenum ui`, or decides why it is rejected. Pure.
  *
- * A foreign `Host` is refused, because another site can point its own name at this machine. Other sites may link to the
- * page, as an OIDC provider does, but get nothing passed on to Vault. No refusal repeats what was sent.
+ * An unknown `Host` is rejected, because another site can point its own domain name at this machine. Other sites may
+ * link to the web UI, as an OIDC provider does, but their requests are never forwarded to Vault. Error responses never
+ * echo the request.
  */
 import type { IncomingMessage } from 'node:http'
 import type { Relayed } from '../../vault/index.ts'
@@ -23,7 +24,7 @@ export interface ToLocal {
 
 export interface ToVault extends Pick<Relayed, 'method' | 'path' | 'query' | 'headers'> {
   readonly kind: 'vault'
-  /** Undefined for the chosen one. */
+  /** The environment in the URL. Undefined means the environment that the server was started for. */
   readonly environment: string | undefined
 }
 
@@ -36,18 +37,21 @@ interface Refusal {
 type Head = Pick<IncomingMessage, 'method' | 'url' | 'headers'>
 
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] as const
-/** Cookies, a proxy's credentials, forwarded addresses and the namespace are not the browser's to send to Vault. */
+/**
+ * The only headers that are forwarded to Vault. The browser must not send Vault cookies, proxy credentials, forwarded
+ * addresses or a namespace.
+ */
 const PASSED_ON = ['x-vault-token', 'x-vault-wrap-ttl', 'x-vault-index', 'content-type']
 
 export function routeOf({ method, url = '', headers }: Head, origins: readonly string[]): Route {
   const origin = origins.find((one) => new URL(one).host === headers.host?.toLowerCase())
-  if (origin === undefined) return refused(403, `this page answers only at ${origins.join(' and ')}`)
+  if (origin === undefined) return refused(403, `the web UI is only served at ${origins.join(' and ')}`)
   const site = headers['sec-fetch-site']
-  // Under `Referrer-Policy: no-referrer` a browser may call the page's own origin `null`.
+  // With `Referrer-Policy: no-referrer`, a browser may send `Origin: null` on same-origin requests.
   const from = headers.origin === 'null' && site === 'same-origin' ? origin : (headers.origin ?? origin)
   if (from !== origin) return FOREIGN
   const [whole = ''] = url.split('?', 1)
-  if (!/^\/[!"$-~]*$/.test(url) || !staysInside(whole)) return refused(400, 'this path is not valid')
+  if (!/^\/[!"$-~]*$/.test(url) || !staysInside(whole)) return refused(400, 'invalid path')
 
   const isForeign = site === 'cross-site' || site === 'same-site'
   const [, local, action] = /^\/local\/([^/]+)\/([^/]+)$/.exec(whole) ?? []
@@ -69,8 +73,8 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
 }
 
 /**
- * Whether Vault could answer this path with a token for the client certificate of the connection. The method `cert` may
- * be mounted anywhere and in any namespace, so every login without a user's name counts, except AppRole's.
+ * Checks whether this path could be a login with the connection's client certificate. The `cert` auth method can be
+ * mounted at any path and in any namespace, so every login path without a username matches, except AppRole's.
  */
 export function mayBeCertificateLogin(path: string, kvMount: string): boolean {
   const plain = decodeURIComponent(path)
@@ -81,10 +85,10 @@ function pageRoute(path: string): Route {
   if (path === '/' || path === '/ui') return { kind: 'home' }
   return path.startsWith('/ui/')
     ? { kind: 'file', name: path.slice('/ui/'.length) }
-    : refused(404, 'the page is at /ui/')
+    : refused(404, 'the web UI is at /ui/')
 }
 
-/** Looks at the path as a server behind this one would, after decoding it. */
+/** Checks for path traversal after URL-decoding the path, as an upstream server would decode it. */
 function staysInside(path: string): boolean {
   try {
     return !/\/\/|[/\\]\.{1,2}(?:[/\\;]|$)|\p{Cc}/u.test(decodeURIComponent(path))
@@ -98,5 +102,5 @@ function refused(status: number, why: string): Refusal {
   return { kind: 'refused', status, why }
 }
 
-const FOREIGN = refused(403, 'requests of other sites are refused')
-const WRONG_METHOD = refused(405, 'this method is not allowed here')
+const FOREIGN = refused(403, 'cross-site requests are not allowed')
+const WRONG_METHOD = refused(405, 'method not allowed')

@@ -1,11 +1,12 @@
 /**
- * Serves the web page and the hub's Vaults under one origin, so that the page needs no CORS and its policy can be closed.
+ * Serves the web UI and the hub's Vaults under one origin, so that the web UI needs no CORS and can have a strict
+ * Content Security Policy.
  *
- *   /ui/…               the files of the page, and hub.json
- *   /v1/…               the Vault of the chosen environment
+ *   /ui/…               the web UI's files, and hub.json
+ *   /v1/…               the Vault of the selected environment
  *   /env/<name>/v1/…    the Vault of each environment
  *
- * It has no sessions and keeps no log: Vault decides and records each request under the person's own token.
+ * The server has no sessions and no log: Vault authorizes and audits each request under the user's own token.
  */
 import type { ServerResponse } from 'node:http'
 import { oidcRole, peopleMount, type UiHub } from '../../hub/index.ts'
@@ -27,23 +28,24 @@ import { refusal, type Reply, send } from './reply.ts'
 import { routeOf } from './route.ts'
 
 export interface ServeUiOptions extends PlaceOptions {
-  /** The folder with the files of the page. Default: those of this package. */
+  /** The folder with the web UI's files. Default: the files in this package. */
   readonly folder?: string | undefined
-  /** How long Vault may take for an answer. Default 60,000. */
+  /** How long to wait for a response from Vault, in milliseconds. Default 60,000. */
   readonly timeoutMs?: number | undefined
   readonly observer: Observer
-  /** Ends the start and a hand-over early. The page is served until `close`. */
+  /** Aborts startup and the creation of a sign-in link. It does not stop the server: call `close` for that. */
   readonly signal: AbortSignal
 }
 
 export interface ServedUi {
-  /** The origin, such as `http://127.0.0.1:8190`. The page is at `/ui/` below it. */
+  /** The origin, such as `http://127.0.0.1:8190`. The web UI is at `/ui/` under this origin. */
   readonly address: string
-  /** The port that it listens on, which may differ from the one in `url`. */
+  /** The port that the server listens on, which may differ from the port in `url`. */
   readonly port: number
   /**
-   * Makes a link that signs in with this process's credentials: to the chosen environment and all embedded ones. One whose
-   * Vault refuses them is left out with a warning. Undefined if none is left, or if the web UI is served to others.
+   * Creates a link that signs in to the selected environment and all embedded environments with this process's
+   * credentials. Skips an environment with a warning if its Vault rejects the credentials. Returns undefined if every
+   * login fails, or if the web UI is served to other users.
    */
   handOver(): Promise<HandOver | undefined>
   close(): Promise<void>
@@ -56,26 +58,30 @@ interface Site {
   readonly vaults: Vaults
   readonly handOvers: OpenHandOver[]
   readonly timeoutMs: number
-  /** Undefined if the web UI is served to others. */
+  /** The handler for local actions. Undefined if the web UI is served to other users. */
   readonly local: LocalRoutes | undefined
   announcement?: Announcement
   isPublishing?: boolean
 }
 
-/** What only the command does with a local server. */
+/** Adds the operations on a local server that only the `plenum ui` command uses. */
 export interface UiServer extends ServedUi {
-  /** Lets a later `plenum ui` find this one. Pages that open from now on wait for `refreshIndexes`. */
+  /** Lets a later `plenum ui` find this instance. Browser tabs opened after this call wait for `refreshIndexes`. */
   announce(): void
-  /** Ends early with the `signal` of the options. */
+  /** Republishes the indexes of the embedded environments. Aborted by the `signal` option. */
   refreshIndexes(): Promise<void>
 }
 
-/** @throws {CommandError} also if the chosen environment is embedded and was never started, or with `url` is stopped */
+/**
+ * Starts serving the web UI.
+ * @throws {CommandError} for example if the selected environment is embedded and was never started, or is stopped while
+ * `url` is set
+ */
 export function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<ServedUi> {
   return startUiServer(hub, options, listenAt)
 }
 
-/** Like `serveUi`, but a local server moves on from the default port if that is in use. */
+/** Like `serveUi`, but a local server tries other ports if the default port is in use. */
 export function serveUiCommand(hub: OpenHub, options: ServeUiOptions): Promise<UiServer> {
   return startUiServer(hub, options, (options.port ?? options.url) === undefined ? listenNear : listenAt)
 }
@@ -102,12 +108,12 @@ async function startUiServer(hub: OpenHub, options: ServeUiOptions, listen: type
     for (const { code, message, hint } of describeFailure(error).problems)
       warn(observer, `${what}: ${message}`, hint, code)
   }
-  server.on('error', (error) => report('a connection was not accepted', error))
+  server.on('error', (error) => report('could not accept a connection', error))
   server.on('request', (_, response) => {
     answer(site, response)
       .then((reply) => send(response, reply, isPublic))
       .catch((error: unknown) => {
-        report('a request was not answered', error)
+        report('could not respond to a request', error)
         response.destroy()
       })
   })
@@ -126,7 +132,7 @@ async function startUiServer(hub: OpenHub, options: ServeUiOptions, listen: type
       try {
         site.announcement = announce(hub, vaults, { origin, host: place.host, port })
       } catch (error) {
-        report('a second plenum ui will not find this one', error)
+        report('another `plenum ui` will not be able to find this instance', error)
       }
     },
     refreshIndexes: () => refreshIndexes(vaults, hub.environment, options).finally(() => (site.isPublishing = false)),
@@ -144,7 +150,7 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
   const vaultId = response.req.headers[VAULT_ID_HEADER]
   const [intended] = [...site.vaults].find(([, { id }]) => id === vaultId) ?? []
   if (route.kind !== 'refused' && vaultId !== undefined && intended === undefined)
-    return refusal(421, 'this address now serves another hub or Vault')
+    return refusal(421, 'this address now serves a different hub or Vault')
   switch (route.kind) {
     case 'refused':
       return refusal(route.status, route.why)
@@ -158,10 +164,10 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
       if (site.local !== undefined) noteSignedOut(site.hub, route.text)
       return { status: 204, body: '' }
     case 'local':
-      return site.local?.(route, response) ?? refusal(404, 'only a local plenum ui runs actions')
+      return site.local?.(route, response) ?? refusal(404, 'actions are only available when plenum ui runs locally')
     case 'vault': {
       const vault = site.vaults.get(intended ?? route.environment ?? site.hub.environment)
-      if (vault === undefined) return refusal(404, 'plenum.yaml has no such environment')
+      if (vault === undefined) return refusal(404, 'environment not found in plenum.yaml')
       const token = route.headers['x-vault-token'] ?? ''
       if (route.path === 'auth/token/revoke-self' && site.handOvers.some((one) => one.hasLent(token)))
         return { status: 204, body: '' }

@@ -1,3 +1,3 @@
-/** What other features use of `uses`. */
+/** The exports of `uses` for other features. */
 export { isWhollyComputed, joinUses, mayBe, type Needed } from './join.ts'
 export { withoutSamples } from './samples.ts'

@@ -1,4 +1,4 @@
-/** Joins what DAG code needs with what the project defines and Vault holds. Pure. */
+/** Matches the entries that DAG code uses with those defined in the project or stored in Vault. Pure. */
 import { fallsBackOnMachine, namesSecret, objectOfName, type Use } from '../../sources/dags/index.ts'
 import type { Definition } from '../doctor/index.ts'
 import { matchesText } from '../../sources/read/patterns.ts'
@@ -7,7 +7,7 @@ import { groupBy } from '../../base/collections/groups.ts'
 export type Defined = Pick<Definition, 'kind' | 'id' | 'store'>
 
 export interface Needed extends Pick<Use, 'kind' | 'id'> {
-  /** docs/uses.md explains each. */
+  /** The states are explained in docs/uses.md. */
   readonly state: 'ok' | 'missing' | 'optional' | 'unused' | 'dynamic' | 'unknown'
   readonly definedIn: readonly Definition['store'][]
   readonly uses: readonly Omit<Use, 'kind' | 'id' | 'into' | 'keys'>[]
@@ -15,24 +15,24 @@ export interface Needed extends Pick<Use, 'kind' | 'id'> {
 
 export interface Known {
   readonly definitions: readonly Defined[]
-  /** Without a hub, Airflow's database may hold what no file shows. */
+  /** Whether a plenum.yaml was found. Without one, an entry that no file defines may still be in Airflow's database. */
   readonly hasHub: boolean
-  /** Vault should have been asked and was not, so the files alone prove nothing about it. Default false. */
+  /** True if Vault should have been queried but was not, so it is unknown which entries have a value. Default false. */
   readonly isUnchecked?: boolean
-  /** What is declared, and has no value in Vault. */
+  /** The entries that are declared but have no value in Vault. */
   readonly valueless: readonly Pick<Defined, 'kind' | 'id'>[]
 }
 
 const keyOf = ({ kind, id }: Pick<Use, 'kind' | 'id'>): string => `${kind} ${id}`
 
-/** By kind and id. */
+/** Returns one row per used or defined entry, sorted by kind and id. */
 export function joinUses(all: readonly Use[], known: Known): Needed[] {
   const { definitions, hasHub, valueless, isUnchecked = false } = known
   const uses = all
     .map((use) => (use.kind === 'environment' ? { ...use, ...objectOfName(use.id) } : use))
     .filter(({ kind, id }) => kind !== 'environment' || namesSecret(id))
   const places = groupBy(uses, keyOf)
-  // The environment answers for every spelling of an id.
+  // An environment variable matches an id regardless of case.
   const spellings = groupBy(definitions, (one) => keyOf(one).toLowerCase())
   const exact = [...uses, ...definitions.filter(({ store }) => store !== 'environment')]
   const spelled = new Set(exact.map((one) => keyOf(one).toLowerCase()))
@@ -63,7 +63,9 @@ export function joinUses(all: readonly Use[], known: Known): Needed[] {
     })
 }
 
-/** Whether an id that is built at run time may be this one. One without any fixed word says nothing. */
+/**
+ * Checks whether an id built at run time (`pattern`) could be `id`. A pattern without any literal word never matches.
+ */
 export function mayBe(pattern: string, id: string): boolean {
   return pattern.includes('*') && !isWhollyComputed(pattern) && matchesText(pattern, id)
 }
@@ -72,7 +74,10 @@ export function isWhollyComputed(id: string): boolean {
   return id.includes('*') && !/[^\W_]/.test(id)
 }
 
-/** `Variable.update` needs the variable, and `Variable.delete` makes none. */
+/**
+ * Checks whether a use creates the entry. `Variable.update` needs an existing variable, and `Variable.delete` creates
+ * nothing.
+ */
 function isCreation({ how, by }: Use): boolean {
   return how === 'written' && !/^Variable\.(?:update|delete)$/.test(by)
 }

@@ -1,4 +1,4 @@
-/** Lists what the DAG code of a folder needs, beside what is declared and stored. It changes nothing. */
+/** Lists the entries that a folder's DAG code uses, and where each is declared or stored. Read-only. */
 import { nearestWord } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { gatherFacts, hasAirflow, projectFiles } from '../doctor/index.ts'
@@ -20,19 +20,19 @@ import { denied } from '../../core/entries/refusals.ts'
 
 export interface UsesOptions extends HubOptions {
   readonly id?: string | undefined
-  /** The folder with the code. Default: that of the hub, else the current one. */
+  /** The folder with the DAG code. Default: the hub's folder, or else the current folder. */
   readonly dags?: string | undefined
   readonly offline?: boolean | undefined
-  /** Reads the values in Vault to compare them. */
+  /** Whether to read the values in Vault and compare them to find duplicates. */
   readonly duplicates?: boolean | undefined
 }
 
 export interface UsesReport {
   readonly entries: readonly Needed[]
   readonly isVaultAsked: boolean
-  /** Why Vault was not asked, if the user has not accepted its address. */
+  /** The reason that Vault was not queried. Set if the user has not trusted Vault's address. */
   readonly unchecked?: string
-  /** Each has the names under which one credential is stored. Null if values were not compared. */
+  /** Groups of entry names that store the same credential. Null if values were not compared. */
   readonly duplicates: readonly (readonly string[])[] | null
 }
 
@@ -46,15 +46,15 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
   const files = projectFiles(folder, processEnvOf(options))
   const facts = await gatherFacts(files)
   if (!hasAirflow(facts) && facts.dags.uses.length === 0)
-    throw new CommandError('doctor-no-airflow', `no file in ${files.folder} belongs to an Airflow`, {
-      hint: 'name the folder with --dags',
+    throw new CommandError('doctor-no-airflow', `no Airflow project found in ${files.folder}`, {
+      hint: 'specify the DAG folder with --dags',
       status: 2,
     })
   if (facts.dags.files.length + facts.dags.uses.length === 0)
-    warn(observer, `there is no DAG code in ${files.folder}`, 'name its folder with --dags')
-  for (const [path, why] of files.unread) warn(observer, `${visible(path)} is left out: ${why}`)
+    warn(observer, `no DAG code found in ${files.folder}`, 'specify the DAG folder with --dags')
+  for (const [path, why] of files.unread) warn(observer, `skipped ${visible(path)}: ${why}`)
   for (const { at } of facts.unread)
-    warn(observer, `${visible(at.file)}:${at.line} does not parse, so the list may lack something`)
+    warn(observer, `cannot parse ${visible(at.file)}:${at.line}, so the list may be incomplete`)
 
   const asked = hub === undefined || options.offline ? undefined : await askVault(hub, options)
   const [vault, unchecked] = typeof asked === 'string' ? [undefined, asked] : [asked, undefined]
@@ -90,7 +90,7 @@ function definedBy(entries: readonly Pick<Entry, 'kind' | 'id'>[], store: Define
   return entries.flatMap(({ kind, id }) => (kind === 'secret' ? [] : { kind, id, store }))
 }
 
-/** A string says why Vault was not asked. */
+/** Reads the stored entries from Vault. Returns the error message instead if Vault's address is not trusted. */
 async function askVault(hub: OpenHub, options: UsesOptions & EntryOptions) {
   try {
     return await inSession(hub, options, 'look', async (session) => {
@@ -100,7 +100,7 @@ async function askVault(hub: OpenHub, options: UsesOptions & EntryOptions) {
   } catch (error) {
     if (error instanceof CommandError && error.code === 'address-untrusted') return error.message
     if (error instanceof CommandError || error instanceof VaultError)
-      warn(options.observer, 'Vault could not be asked', '--offline compares the code with the files alone')
+      warn(options.observer, 'could not query Vault', 'pass --offline to compare the code with local files only')
     throw error
   }
 }
@@ -115,7 +115,7 @@ async function sameValues(session: Session, entries: readonly Entry[]): Promise<
   return duplicatesOf(named.flat(), fingerprintKey()).map(({ names }) => names)
 }
 
-/** Keeps the entry, and the ids built at run time that may be it. */
+/** Filters the report to the specified entry and any ids built at run time that could match it. */
 function narrowed(report: UsesReport, name: string): UsesReport {
   const { kind, id } = parseName(name)
   const entries = report.entries.filter(
@@ -126,8 +126,8 @@ function narrowed(report: UsesReport, name: string): UsesReport {
       id,
       report.entries.map((one) => one.id),
     )
-    throw new CommandError('entry-unknown', `no connection or variable ${visible(name)} is used or defined`, {
-      hint: nearest === undefined ? '`plenum uses` shows what there is' : `did you mean ${visible(nearest)}?`,
+    throw new CommandError('entry-unknown', `no connection or variable named ${visible(name)} is used or defined`, {
+      hint: nearest === undefined ? 'run `plenum uses` to list all ids' : `did you mean ${visible(nearest)}?`,
     })
   }
   const isMeant = (text: string): boolean => entries.some((one) => `${text}:`.startsWith(`${one.kind} ${one.id}:`))

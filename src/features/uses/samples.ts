@@ -1,9 +1,12 @@
-/** Leaves out definitions that never reach Airflow. Pure. */
+/** Filters out sample definitions that Airflow never loads. Pure. */
 import { resolve } from 'node:path'
 import { isSampleFile } from '../../hub/index.ts'
 import { type Definition, type Facts, isSample } from '../doctor/index.ts'
 
-/** A sample counts only if compose or the hub's `env_files` load it. The paths in `facts` are relative to `folder`. */
+/**
+ * Drops sample definitions, unless Compose or the hub's `env_files` load their file. The paths in `facts` are relative
+ * to `folder`.
+ */
 export function withoutSamples(
   { definitions, services }: Pick<Facts, 'definitions' | 'services'>,
   folder: string,

@@ -1,4 +1,4 @@
-/** Rule: an agent's times are usable, and each port belongs to one role that only reads. */
+/** Checks that an agent's durations are valid and that each port belongs to exactly one read-only role. */
 import { durationMs } from '../../base/text/index.ts'
 import { purposesOf, shortRoleName } from '../access.ts'
 import type { RuleContext } from './rule.ts'
@@ -13,17 +13,18 @@ export function checkAgent({ draft: { hub }, document, findings }: RuleContext):
       findings.error({ path: document.has(path) ? path : above, on: 'key' }, { code: 'hub-agent', text, hint })
     }
     const refresh = durationMs(agent.refresh) ?? 0
-    if (refresh < 1000) complain(['refresh'], 'refresh must be a second or longer', 'for example  refresh: 1m')
+    if (refresh < 1000) complain(['refresh'], 'refresh must be a duration of at least 1s', 'for example  refresh: 1m')
     if ((durationMs(agent.outage) ?? -1) < refresh)
-      complain(['outage'], 'outage must be a time at least as long as refresh', 'for example  outage: 24h')
+      complain(['outage'], 'outage must be a duration at least as long as refresh', 'for example  outage: 24h')
     const roles = purposesOf(hub)
       .filter((purpose) => isReader(purpose) || purpose.kind === 'project')
       .map((purpose) => shortRoleName({ purpose }))
     const taken = new Set<number>()
     for (const [role, port] of Object.entries(agent.ports)) {
       if (!roles.includes(role))
-        complain(['ports', role], 'ports must name roles that only read', `there are ${roles.join(', ')}`)
-      if (taken.has(port)) complain(['ports', role], 'another role has this port', 'give each role its own')
+        complain(['ports', role], 'only read-only roles can have an agent port', `valid roles: ${roles.join(', ')}`)
+      if (taken.has(port))
+        complain(['ports', role], 'this port is already used by another role', 'give each role its own port')
       taken.add(port)
     }
   }

@@ -1,6 +1,6 @@
 /**
- * Rule: where Airflow logs in with the identity that its platform gives it, the description admits Airflow and not
- * everybody, and the declared provider can log in that way.
+ * Checks that Airflow's platform login settings are specific enough not to let everyone in, and that the declared
+ * provider version supports the login method.
  */
 import { AirflowVersionError, FIRST_WITH_JWT, logsInWithJwt } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -33,8 +33,8 @@ function checkTeams(logins: ReadonlyMap<string, PlatformLogin>, above: DocPath, 
     if (unknown !== undefined) findings.error({ path, on: 'key' }, { ...unknown, code: 'hub-airflow-auth' })
     const [other = project] = [...logins].find(([, one]) => login !== undefined && admitSame(login, one)) ?? []
     if (other === project) continue
-    const text = `the workers of ${other} could log in here too, and read what belongs to this project`
-    const hint = 'give each team a service account, namespace or subject of its own'
+    const text = `the workers of project ${other} could also log in with this identity and read this project's entries`
+    const hint = 'give each team its own service account, namespace or subject'
     findings.error({ path, on: 'key' }, { code: 'hub-airflow-auth', text, hint })
   }
 }
@@ -42,9 +42,9 @@ function checkTeams(logins: ReadonlyMap<string, PlatformLogin>, above: DocPath, 
 function checkWay(login: PlatformLogin | undefined, path: DocPath, context: RuleContext): void {
   const { document, findings } = context
   if (login === undefined) {
-    // A misspelt key has its own message.
+    // Report only an empty mapping here, because a misspelt key gets its own error.
     if (isEmpty(valueAt(document.plain ?? null, path)))
-      findings.error({ path, on: 'key' }, { ...NO_WAY, text: `${path[3]} says nothing` })
+      findings.error({ path, on: 'key' }, { ...NO_WAY, text: `${path[3]} does not specify a login method` })
   } else if (document.has([...path, 'kubernetes']) && document.has([...path, 'jwt']))
     findings.error({ path, on: 'key' }, TWO_WAYS)
   else checkLogin(login, [...path, login.kind], context)
@@ -77,7 +77,7 @@ function checkJwt(
   if (isTooOld(draft.hub.airflow.provider)) findings.error({ path, on: 'key' }, TOO_OLD)
 }
 
-/** `versions.ts` reports a version that cannot be read. */
+/** Checks whether the provider is too old for JWT login. An unparsable version is left for `versions.ts` to report. */
 function isTooOld(provider: string): boolean {
   try {
     return !logsInWithJwt(provider)
@@ -97,51 +97,55 @@ function isAnything(name: string): boolean {
 
 export function mountComplaint(mount: string): Complaint | undefined {
   if (mount === AUTH_MOUNT)
-    return { code: 'hub-airflow-auth', text: 'AppRole is mounted there', hint: 'give the mount of the other method' }
+    return {
+      code: 'hub-airflow-auth',
+      text: 'this mount path is reserved for AppRole',
+      hint: 'specify the mount path of the Kubernetes or JWT auth method',
+    }
   if (!mount.startsWith('auth/')) return undefined
   return {
     code: 'hub-vault-path',
-    text: "auth/ is no part of the mount: Vault's clients add it",
-    hint: `write ${mount.slice('auth/'.length)}`,
+    text: 'the mount path must not start with auth/, because Vault clients add it',
+    hint: `use ${mount.slice('auth/'.length)} instead`,
   }
 }
 
 const NO_WAY: Omit<Complaint, 'text'> = {
   code: 'hub-airflow-auth',
-  hint: 'give it kubernetes or jwt, or remove it: Airflow then logs in with AppRole',
+  hint: 'add kubernetes or jwt, or remove the key to make Airflow log in with AppRole',
 }
 const TWO_WAYS: Complaint = {
   code: 'hub-airflow-auth',
-  text: 'Airflow logs in one way: kubernetes or jwt, not both',
-  hint: 'in a cluster whose tokens Vault can have reviewed take kubernetes, else jwt',
+  text: 'specify either kubernetes or jwt, not both',
+  hint: "use kubernetes if Vault can call the cluster's TokenReview API, otherwise use jwt",
 }
 const NOT_ABSOLUTE: Complaint = {
   code: 'hub-airflow-auth',
-  text: "this is no absolute path: Airflow's processes start in folders of their own",
-  hint: 'write the path as Airflow sees it, for example  token_file: /var/run/secrets/tokens/vault',
+  text: "token_file must be an absolute path, because Airflow's processes have different working folders",
+  hint: "use the path on Airflow's machine, for example  token_file: /var/run/secrets/tokens/vault",
 }
 const EVERY_POD: Complaint = {
   code: 'hub-airflow-auth',
-  text: 'every pod of the cluster could read what Airflow reads',
-  hint: 'name the service accounts of Airflow, or at least its namespaces',
+  text: "these wildcards would let every pod in the cluster read Airflow's secrets",
+  hint: "list Airflow's service accounts, or at least its namespaces",
 }
 const EVERY_TOKEN: Complaint = {
   code: 'hub-airflow-auth',
-  text: 'everybody with a token for this audience could read what Airflow reads',
-  hint: 'say who Airflow is, for example  subject: "system:serviceaccount:airflow:airflow-worker"',
+  text: "without a subject or claims, anyone with a token for this audience could read Airflow's secrets",
+  hint: 'add a subject, for example  subject: "system:serviceaccount:airflow:airflow-worker"',
 }
 const SUBJECT_TWICE: Complaint = {
   code: 'hub-airflow-auth',
-  text: 'subject says the same as the claim sub',
-  hint: 'write all of them in subject, which takes a list',
+  text: 'subject and claims.sub cannot both be set',
+  hint: 'remove claims.sub and list all allowed values under subject',
 }
 const NO_WILDCARD: Complaint = {
   code: 'hub-airflow-auth',
-  text: 'a * stands for itself here, and no token has it',
-  hint: 'write a list of all values that are admitted',
+  text: 'wildcards are not supported here: * is matched literally, so no token would match',
+  hint: 'list all allowed values explicitly',
 }
 const TOO_OLD: Complaint = {
   code: 'hub-airflow-auth',
-  text: 'the declared provider does not log in with a JWT',
-  hint: `take apache-airflow-providers-hashicorp ${FIRST_WITH_JWT} or newer, or kubernetes in place of jwt`,
+  text: 'the declared provider version does not support JWT login',
+  hint: `upgrade apache-airflow-providers-hashicorp to ${FIRST_WITH_JWT} or newer, or use kubernetes instead of jwt`,
 }

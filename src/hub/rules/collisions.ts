@@ -1,11 +1,13 @@
 /**
- * Rule: no two entries have the same path, none lies below another, and no ids differ only in case.
+ * Checks that no two entries have the same path, that no entry is nested under another, and that no ids differ only in
+ * case.
  *
- * A path that is an entry and a folder at once is legal in KV and a trap in Airflow: with teams, Airflow looks for the
- * keys of team `x` at `{base}/{team}/{key}`, so `x` beside `x/y` would be an entry and a team. Names that differ only
- * in case are two entries in Vault, but one `AIRFLOW_CONN_…`, which has its name in capitals, and one row in MySQL,
- * which compares without case. Two external entries may differ only in case: DAGs that write the id of one environment
- * variable in two ways need both.
+ * KV allows a path to be both an entry and a folder, but this is ambiguous in Airflow. It looks up a team's keys at
+ * `{base}/{team}/{key}`, so with both `x` and `x/y`, `x` would be an entry and a team.
+ *
+ * Ids that differ only in case are two entries in Vault, but map to the same upper-case `AIRFLOW_CONN_…` variable and
+ * to the same row in MySQL, which ignores case. External entries are exempt, because DAGs that spell one environment
+ * variable's id in two ways need both.
  */
 import { objectPath } from '../layout.ts'
 import { formatPosition } from '../messages.ts'
@@ -15,7 +17,8 @@ import type { RuleContext } from './rule.ts'
 export function checkCollisions({ draft, findings }: RuleContext): void {
   const byPath = new Map<string, DraftEntry>()
   const byEnvName = new Map<string, DraftEntry>()
-  // Teams that are apart have different ids too: Airflow's database has each once, and the hub can move back.
+  // Ids must be unique even with `teams: apart`, because Airflow's database stores each id once and the hub may switch
+  // back.
   const commonPath = ({ entry: { kind, id, path } }: DraftEntry): string =>
     kind === 'secret' ? path : objectPath(draft.hub.vault, kind, id)
   for (const one of draft.entries) {
@@ -25,11 +28,11 @@ export function checkCollisions({ draft, findings }: RuleContext): void {
     const same = byPath.get(path)
     if (same !== undefined) {
       const isApart = draft.hub.teams !== undefined
-      const text = `${isApart ? 'two projects declare this id' : `two entries would lie at ${path}`}; the other is in ${lineOf(same, one, draft.hub.folder)} (project ${same.entry.project})`
+      const text = `${isApart ? 'two projects declare this id' : `two entries would be stored at ${path}`}; the other declaration is at ${lineOf(same, one, draft.hub.folder)} (project ${same.entry.project})`
       findings.error(spot, {
         code: 'hub-same-path',
         text,
-        hint: `${kind} ids are shared by all projects: rename one, or declare it once${isApart ? ' with share_with' : ''}`,
+        hint: `${kind} ids must be unique across projects: rename one, or declare it only once${isApart ? ' and use share_with' : ''}`,
       })
     } else {
       byPath.set(path, one)
@@ -38,11 +41,11 @@ export function checkCollisions({ draft, findings }: RuleContext): void {
     const envName = `${kind} ${id.toLowerCase()}`
     const similar = byEnvName.get(envName)
     if (similar !== undefined && similar.entry.id !== id && !(similar.entry.external && one.entry.external)) {
-      const text = `this differs only in case from ${similar.entry.id} in line ${similar.entry.at.line}`
+      const text = `this id differs only in case from ${similar.entry.id} on line ${similar.entry.at.line}`
       findings.error(spot, {
         code: 'hub-case',
         text,
-        hint: 'Airflow has one environment variable for both: rename one, or declare both as external',
+        hint: 'rename one, or declare both as external (Airflow maps both ids to the same environment variable)',
       })
     } else {
       byEnvName.set(envName, one)
@@ -51,7 +54,7 @@ export function checkCollisions({ draft, findings }: RuleContext): void {
   for (const one of draft.entries) {
     const above = entryAbove(commonPath(one), byPath)
     if (above === undefined) continue
-    const text = `this lies below ${above.entry.path}, which is an entry itself (line ${above.entry.at.line})`
+    const text = `this entry would be nested under another entry, ${above.entry.path} (line ${above.entry.at.line})`
     findings.error(
       { path: one.path, on: 'key' },
       { code: 'hub-path-below', text, hint: 'use _ instead of / in the key' },
@@ -63,7 +66,7 @@ function lineOf({ entry: { at } }: DraftEntry, seenFrom: DraftEntry, folder: str
   return at.file === seenFrom.entry.at.file ? `line ${at.line}` : formatPosition(at, folder)
 }
 
-/** The nearest entry whose path is a folder above this one. */
+/** Returns the nearest entry whose path is a parent folder of `path`. */
 function entryAbove(path: string, byPath: ReadonlyMap<string, DraftEntry>): DraftEntry | undefined {
   for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
     const above = byPath.get(path.slice(0, end))

@@ -1,4 +1,4 @@
-/** Rule: a connection has a type or a URI, and an external connection has no other keys. */
+/** Checks that each connection has a type or a URI, and that external connections declare no fields. */
 import { normalizeConnType, normalizedTypeText } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { EXTERNAL_WITH_FIELDS } from '../explain.ts'
@@ -11,7 +11,8 @@ import type { RuleContext } from './rule.ts'
 export function checkConnections({ draft, document, findings }: RuleContext): void {
   for (const { entry, path, fields } of draft.entries) {
     if (entry.kind !== 'connection') continue
-    // This looks at the file, not at the draft, which lacks fields of the wrong type: they have their own message.
+    // Check the file rather than the draft. The draft omits fields of the wrong type, which already have their own
+    // error.
     const has = (key: string): boolean => document.has([...path, key])
     if (entry.external) {
       if (KNOWN_KEYS.connection.some((key) => key !== 'external' && key !== 'rotate' && !(key in SHARING) && has(key)))
@@ -26,24 +27,24 @@ export function checkConnections({ draft, document, findings }: RuleContext): vo
         isMisspelt(key, 'connection', valueAt(document.plain ?? null, path)),
       )
     ) {
-      const hint = 'for example  conn_type: http   (generic, when no type fits); or a uri'
-      findings.error({ path, on: 'key' }, { code: 'hub-missing-key', text: 'conn_type is missing', hint })
+      const hint = 'add a uri, or a type such as  conn_type: http  (use generic if no other type fits)'
+      findings.error({ path, on: 'key' }, { code: 'hub-missing-key', text: 'missing required key conn_type', hint })
     }
     const type = fields.find(({ name }) => name === 'conn_type')
     if (type !== undefined) checkType(type.path, type.literal)
   }
 
-  /** An empty text counts as not given. */
+  /** Treats an empty string as missing. */
   function isNone(value: Json | undefined): boolean {
     return value === undefined || value === ''
   }
 
   function checkType(path: readonly (string | number)[], written: unknown): void {
     if (typeof written !== 'string' || normalizeConnType(written) === written) return
-    const text = 'Airflow knows this connection type under another name'
+    const text = 'Airflow uses a different name for this connection type'
     findings.warning(
       { path, on: 'value' },
-      { code: 'hub-conn-type', text, hint: `${normalizedTypeText(written)} is stored; write that` },
+      { code: 'hub-conn-type', text, hint: `use ${normalizedTypeText(written)}, which is the name that is stored` },
     )
   }
 }

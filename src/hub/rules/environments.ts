@@ -1,6 +1,6 @@
 /**
- * Rule: the settings by which Plenum reaches the Vault of each environment are usable: its addresses, its client
- * certificate and the way to log in. For the embedded server, this is the address where it listens for containers.
+ * Checks each environment's Vault settings: addresses, client certificate and login method. For the embedded server,
+ * checks the address on which it listens for containers.
  */
 import { isLoopbackHost } from '../../base/text/index.ts'
 import { clearSecret } from '../clear-secret.ts'
@@ -32,7 +32,7 @@ export function checkEnvironments({ draft, document, findings }: RuleContext): v
       const missing = target.clientCert === undefined ? 'client_cert' : 'client_key'
       findings.error(
         { path, on: 'key' },
-        { code: 'hub-missing-key', text: `${missing} is missing: certificate and key go together` },
+        { code: 'hub-missing-key', text: `missing ${missing}: client_cert and client_key must be set together` },
       )
     }
     const auth = valueAt(document.plain ?? null, [...path, 'auth'])
@@ -42,28 +42,28 @@ export function checkEnvironments({ draft, document, findings }: RuleContext): v
     if (both)
       findings.error(
         { path: [...path, 'auth'], on: 'key' },
-        { code: 'hub-auth', text: 'auth has both token and approle: keep one of them' },
+        { code: 'hub-auth', text: 'auth must specify either token or approle, not both' },
       )
   }
 }
 
-// Airflow expands `$NAME` in its settings.
+// `$` is not allowed, because Airflow expands `$NAME` in its settings.
 const ABSOLUTE_PATH = /^\/[^\p{Cc}$]*$/u
 const NOT_ABSOLUTE: Complaint = {
   code: 'hub-address',
   text: 'expected an absolute path, without variables or control characters',
-  hint: "write the path on Airflow's machines, for example  airflow_credentials_dir: /etc/plenum",
+  hint: "use the path on Airflow's machines, for example  airflow_credentials_dir: /etc/plenum",
 }
 const IPV4_AND_PORT = /^(?:\d{1,3}\.){3}\d{1,3}:[1-9]\d{0,4}$/
 const NOT_IPV4_AND_PORT: Complaint = {
   code: 'hub-address',
-  text: 'this is not an IPv4 address with a port',
-  hint: "for example  listen: 172.17.0.1:8200, which is Docker's bridge on most machines",
+  text: 'expected an IPv4 address and a port',
+  hint: "for example  listen: 172.17.0.1:8200  (Docker's bridge address on most machines)",
 }
 const NOT_EMBEDDED: Complaint = {
   code: 'hub-address',
-  text: 'listen is only for the embedded server',
-  hint: 'remove listen, or write vault: embedded',
+  text: 'listen is only supported for the embedded server',
+  hint: 'remove listen, or set vault: embedded',
 }
 
 function checkAuth(auth: VaultAuth, target: DocPath, isWritten: boolean, findings: Findings): void {
@@ -76,7 +76,7 @@ function checkAuth(auth: VaultAuth, target: DocPath, isWritten: boolean, finding
           {
             code: 'hub-auth',
             text: 'auth is empty',
-            hint: 'give it token or approle, or remove it to use VAULT_TOKEN',
+            hint: 'add token or approle, or remove auth to use VAULT_TOKEN',
           },
         )
       return
@@ -100,28 +100,28 @@ function checkAddress(address: string, path: DocPath, findings: Findings): void 
   if (url === undefined || (url.protocol !== 'http:' && url.protocol !== 'https:') || url.hostname === '') {
     return findings.error(spot, {
       code: 'hub-address',
-      text: 'this is not an http or https URL',
+      text: 'expected an http or https URL',
       hint: 'for example  https://vault.example.com:8200',
     })
   }
   if (url.username !== '' || url.password !== '') {
     return findings.error(spot, {
       code: 'hub-clear-secret',
-      text: 'this URL has a user name or password in it',
-      hint: 'use auth to say how to log in',
+      text: 'the Vault address must not contain a username or password',
+      hint: 'configure credentials under auth instead',
     })
   }
   if (url.search !== '' || url.hash !== '' || /\/v1\/?$/.test(url.pathname)) {
     return findings.error(spot, {
       code: 'hub-address',
-      text: 'an address ends with the host and port, or the path of a proxy',
-      hint: `write ${url.origin}`,
+      text: 'the Vault address must not include /v1, a query string or a fragment',
+      hint: `use ${url.origin} instead`,
     })
   }
   if (url.protocol === 'http:' && !isLoopbackHost(url.hostname) && !url.hostname.endsWith('.localhost')) {
     findings.warning(spot, {
       code: 'hub-plain-http',
-      text: 'tokens and secrets go over the network unencrypted',
+      text: 'this address uses http, so tokens and secrets are sent unencrypted',
       hint: 'use https',
     })
   }

@@ -1,6 +1,6 @@
 /**
- * Rule: Airflow accepts the ids of connections and the keys of variables, and these and the names of secrets can be
- * part of a path in Vault.
+ * Checks that Airflow accepts each connection id and variable key, and that these and the names of service secrets are
+ * safe to use in a Vault path.
  */
 import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
 import type { Complaint } from '../messages.ts'
@@ -10,7 +10,7 @@ import type { RuleContext } from './rule.ts'
 export function checkIds({ draft, findings }: RuleContext): void {
   for (const { entry, path } of draft.entries) {
     const spot = { path, on: 'key' } as const
-    // The id as it is written: for a secret, `entry.id` has the project in front.
+    // Use the id as written, because a service secret's `entry.id` is prefixed with its project.
     const id = String(path.at(-1))
     const finding = entry.kind === 'secret' ? undefined : CHECKS[entry.kind](id)
     const own = finding?.severity === 'error' ? undefined : pathComplaint(entry.kind, id)
@@ -22,14 +22,18 @@ export function checkIds({ draft, findings }: RuleContext): void {
 const CHECKS = { connection: checkConnectionId, variable: checkVariableKey } as const
 
 /**
- * Stricter than Vault, which takes nearly anything: `*` and `+` would be wildcards in a policy, `.` and `..` lead to
- * other entries, and blanks, `%` and the like come out differently in different clients.
+ * Checks that an id is safe in a Vault path. This is stricter than Vault: `*` and `+` would be wildcards in a policy,
+ * `.` and `..` would resolve to other entries, and clients encode characters such as spaces and `%` differently.
  */
 function pathComplaint(kind: DraftEntry['entry']['kind'], id: string): Complaint | undefined {
   const parts = kind === 'variable' ? id.split('/') : [id]
   const isPath = parts.every((part) => /^[A-Za-z0-9_.-]+$/.test(part) && part !== '.' && part !== '..')
   if (isPath && id.length <= 200) return undefined
   const proposal = id.replace(/[^A-Za-z0-9_.-]+/g, '_').slice(0, 200)
-  const hint = /^\.{0,2}$/.test(proposal) ? undefined : `write ${proposal}`
-  return { code: 'hub-id', text: 'an id has 1 to 200 letters, digits, _ . and -, and is not . or ..', hint }
+  const hint = /^\.{0,2}$/.test(proposal) ? undefined : `use ${proposal} instead`
+  return {
+    code: 'hub-id',
+    text: 'invalid id: must be 1 to 200 letters, digits, underscores, dots or hyphens, and cannot be "." or ".."',
+    hint,
+  }
 }

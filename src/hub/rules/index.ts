@@ -1,6 +1,6 @@
 /**
- * The rules: all checks of plenum.yaml that a schema cannot express. Each looks at the whole hub and reports all it
- * finds; none stops another, and their order does not matter.
+ * Runs the checks of plenum.yaml that a schema cannot express. Each rule inspects the whole hub and reports everything
+ * that it finds. The rules are independent and can run in any order.
  */
 import { checkAgent } from './agent.ts'
 import { checkAirflowAuth } from './airflow-auth.ts'

@@ -1,7 +1,6 @@
 /**
- * Rule: warns about `${NAME}` in a text. In .env and compose files the value of the variable would take its place, but
- * plenum.yaml stores the text as it is written. If that is intended, `{ literal: … }` around the text says so, wherever
- * a literal is allowed.
+ * Warns about `${NAME}` in a string. Unlike .env and Compose files, plenum.yaml does not expand variables. Wherever a
+ * literal is allowed, wrapping the string in `{ literal: … }` suppresses the warning.
  */
 import { isVariableName } from '../messages.ts'
 import type { DraftField } from '../normalise.ts'
@@ -13,15 +12,19 @@ export function checkNotFilledIn({ draft, findings }: RuleContext): void {
   for (const field of draft.entries.flatMap(({ fields }) => fields)) {
     const name = typeof field.literal === 'string' ? VARIABLE.exec(field.literal)?.groups?.['name'] : undefined
     if (name === undefined) continue
-    const text = '${…} is not replaced here: this text is stored as it is written'
+    const text = '${…} is not expanded in plenum.yaml, so this string is stored exactly as written'
     findings.warning({ path: field.path, on: 'value' }, { code: 'hub-reference', text, hint: hintFor(field, name) })
   }
 }
 
-/** The hint shows the name only when it is in capitals: anything else may be a piece of a secret value. */
+/**
+ * Builds the hint. It shows the variable name only if it is upper-case, because anything else may be part of a secret.
+ */
 function hintFor({ name: field, literal }: DraftField, name: string): string | undefined {
   if (field === 'conn_type') return undefined
   const reference = `{ env: ${isVariableName(name) ? name : '…'} }`
   const isWhole = typeof literal === 'string' && literal.replace(VARIABLE, '') === ''
-  return isWhole ? `write ${reference}` : `make the whole text a variable, and write ${reference.replace(name, '…')}`
+  return isWhole
+    ? `use ${reference} instead`
+    : `put the whole string in an environment variable and use ${reference.replace(name, '…')}`
 }

@@ -1,10 +1,13 @@
-/** Rule: `airflow.options` names options that Airflow reads from Vault, and for each a secret that has its value. */
+/**
+ * Checks that `airflow.options` lists options that Airflow can read from Vault, and maps each to a secret that has a
+ * value.
+ */
 import { SENSITIVE_OPTIONS } from '../../airflow/index.ts'
 import type { Complaint } from '../messages.ts'
 import type { DraftEntry } from '../normalise.ts'
 import type { RuleContext } from './rule.ts'
 
-/** Options that say how to reach the secrets backend. They cannot come from it. */
+/** The options that configure the secrets backend, and therefore cannot be read from it. */
 const OF_THE_BACKEND: ReadonlySet<string> = new Set(['secrets.backend_kwargs', 'workers.secrets_backend_kwargs'])
 
 export function checkOptions({ draft, findings }: RuleContext): void {
@@ -25,39 +28,39 @@ export function checkOptions({ draft, findings }: RuleContext): void {
 const NO_ORIGIN: Complaint = {
   code: 'hub-option',
   text: 'expected an http or https address without a path',
-  hint: 'write it as for `plenum ui --url`, such as https://plenum.example.com',
+  hint: 'use the same URL as for `plenum ui --url`, such as https://plenum.example.com',
 }
 
 function secretComplaint(secret: DraftEntry | undefined): Complaint | undefined {
   if (secret === undefined) {
     return {
       code: 'hub-option',
-      text: 'no project declares a secret of this name',
-      hint: 'write <project>/<name>, as platform/fernet_key',
+      text: 'no project declares a secret with this name',
+      hint: 'use <project>/<name>, for example platform/fernet_key',
     }
   }
   if (secret.entry.external || secret.entry.fields.has('value')) return undefined
   return {
     code: 'hub-option',
-    text: 'this secret has no field value, which is the one that Airflow reads',
-    hint: 'write  fernet_key: { value: { env: FERNET_KEY } }',
+    text: 'this secret has no field named "value", from which Airflow reads the option',
+    hint: 'add the field, for example  fernet_key: { value: { env: FERNET_KEY } }',
   }
 }
 
 const MALFORMED: Complaint = {
   code: 'hub-option',
-  text: 'this is not an option of Airflow',
-  hint: 'write its section and its name, as core.fernet_key',
+  text: 'invalid Airflow option name',
+  hint: 'use <section>.<name>, for example core.fernet_key',
 }
 
 const CIRCULAR: Complaint = {
   code: 'hub-option',
-  text: 'Airflow needs this option before it can ask Vault',
-  hint: 'remove it here: `plenum up` writes a file for it',
+  text: 'this option cannot be stored in Vault, because Airflow needs it to connect to Vault',
+  hint: 'remove it from airflow.options; `plenum up` writes it to a file',
 }
 
 const UNKNOWN: Complaint = {
   code: 'hub-option',
-  text: 'Airflow reads an option from Vault only when it or its provider marks it as sensitive, and this one is not known to be',
-  hint: 'see with `plenum verify --airflow` whether it arrives',
+  text: 'Airflow may ignore this option: it reads only sensitive options from Vault, and this one is not known to be marked as sensitive',
+  hint: 'run `plenum verify --airflow` to check whether Airflow reads it',
 }

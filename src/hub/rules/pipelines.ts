@@ -1,4 +1,7 @@
-/** Rule: a pipeline names one repository and one branch, and that of a team has a wall around it. */
+/**
+ * Checks that each pipeline specifies a single repository and branch, and that team pipelines are used only with team
+ * isolation.
+ */
 import type { DeclaredPipeline } from '../hub.ts'
 import type { Complaint, DocPath } from '../messages.ts'
 import { pipelinesOf } from '../pipeline-roles.ts'
@@ -7,7 +10,7 @@ import type { RuleContext } from './rule.ts'
 import { unknownProject } from './teams.ts'
 import { formComplaint } from './vault-paths.ts'
 
-/** Whether the text stands for itself in a filter, an expression and a command of a pipeline. */
+/** Checks whether a name can be used without escaping in a pipeline's filters, expressions and commands. */
 export function isPlainName(text: string): boolean {
   return /^\w[\w./-]*$/.test(text)
 }
@@ -23,17 +26,23 @@ function check(pipeline: DeclaredPipeline, { draft: { hub }, findings }: RuleCon
     if (complaint !== undefined) findings.error({ path, on: 'key' }, { ...complaint, code: 'hub-pipeline' })
   }
   if (!/^[\w.-]+(?:\/[\w.-]+)+$/.test(repository))
-    report(['repository'], { text: 'this is not the path of one repository', hint: 'write it as  acme/hub' })
+    report(['repository'], {
+      text: 'invalid repository: expected the path of a single repository',
+      hint: 'for example  acme/hub',
+    })
   if (!isPlainName(branch) || branch.startsWith('refs/'))
-    report(['branch'], { text: 'this is not the name of one branch', hint: 'write it as  main' })
+    report(['branch'], { text: 'invalid branch: expected the name of a single branch', hint: 'for example  main' })
   report(['mount'], formComplaint(mount) ?? mountComplaint(mount))
   if (project === undefined) return
   report([], unknownProject(hub, project))
   if (hub.teams !== 'apart')
-    report([], { text: 'Vault cannot keep this pipeline to one project', hint: 'it needs  teams: apart' })
+    report([], {
+      text: 'a team pipeline requires team isolation, or Vault cannot restrict it to one project',
+      hint: 'set  teams: apart  in plenum.yaml',
+    })
 }
 
-/** Where plenum.yaml declares the pipeline. */
+/** Returns the key path at which plenum.yaml declares a pipeline. */
 export function pipelineKeys(environment: string, project: string | undefined): string[] {
   return ['environments', environment, 'vault', ...(project === undefined ? ['pipeline'] : ['team_pipelines', project])]
 }

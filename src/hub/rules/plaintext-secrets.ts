@@ -1,11 +1,11 @@
 /**
- * Rule: no secret stands in plenum.yaml in clear. `src/airflow/detect` decides what a secret is. Two places are not checked
- * here: the schema takes no literal for a password or a field of a secret (`schema.ts`), and the author of
- * `{ literal: … }` has decided that the value in it is none.
+ * Checks that plenum.yaml contains no plaintext secrets, as detected by `src/airflow/detect`. Passwords and the fields
+ * of service secrets are not checked here, because `schema.ts` already rejects literals for them. Values in `{ literal:
+ * … }` are exempt, because the author has declared them not secret.
  *
- * It is an error where there is hardly a doubt: the name is one that Airflow masks, or the text holds a private key or
- * a URL with a password. What only looks like a secret is a warning, so that later versions of Plenum, which may know
- * more kinds of secrets, still accept the same file.
+ * A near-certain secret is an error: its name is one that Airflow masks, or it contains a private key or a URL with a
+ * password. A value that only looks like a secret is a warning, so that a file stays valid when later Plenum versions
+ * detect more kinds of secrets.
  */
 import { isSensitiveName } from '../../airflow/index.ts'
 import { findSecrets, type FoundSecret, jsonOf } from '../../airflow/detect/index.ts'
@@ -20,7 +20,7 @@ import type { RuleContext } from './rule.ts'
 export function checkClearSecrets({ draft, findings }: RuleContext): void {
   for (const one of draft.entries) {
     for (const field of one.fields) {
-      // The parts of a URI are judged one by one (`uris.ts`).
+      // URIs are skipped here, because `uris.ts` checks each of their parts.
       if (field.literal === undefined || field.name === URI_FIELD) continue
       const found = secretIn(one, field, field.literal)
       if (found === undefined) continue
@@ -38,7 +38,8 @@ interface ClearSecret {
 }
 
 /**
- * At most one secret for each field, because the whole field has to be changed: the first certain one, else the first.
+ * Returns the first certain secret in a field, or else the first possible one. One is enough, because the whole field
+ * must be changed.
  */
 function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json): ClearSecret | undefined {
   const isVariable = entry.kind === 'variable'
@@ -55,40 +56,40 @@ function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json)
   if (found === undefined) return undefined
   const below = isVariable && typeof literal === 'string' ? [] : found.path
   const at = [...path, ...(isVariable ? [] : [name]), ...below]
-  // The hint proposes a reference, so it names a key that can have one: none inside of a list, or inside of a variable,
-  // which is one text.
+  // The hint suggests a reference, so it must point at a key that accepts one. That excludes keys inside a list, and
+  // inside a variable, which is stored as a single string.
   const place = at.length < field.path.length ? at : field.path
   return { path: at, isCertain: certain !== undefined, complaint: complaintOf(found, place, isMasked(found)) }
 }
 
-/** A variable may be JSON in a text. */
+/** Parses a variable's string value as JSON if possible. */
 function variableValue(literal: Json): Json {
   return typeof literal === 'string' ? (jsonOf(literal) ?? literal) : literal
 }
 
-/** A host may be a URL, with its scheme or without. */
+/** Adds a scheme to a host that has none, so that it can be checked as a URL. */
 function asUrl(host: Json): Json {
   return typeof host === 'string' && !host.includes('://') ? `http://${host}` : host
 }
 
 function complaintOf({ because, holds }: FoundSecret, place: DocPath, isMasked: boolean): Complaint {
   const key = keyOf(place)
-  const other = `if it is not a secret:  ${key}: { literal: … }`
+  const other = `if it is not a secret, use  ${key}: { literal: … }`
   if (!isMasked && holds === 'private-key') {
-    const hint = `keep it in a file:  ${key}: { file: ./key.pem }\n${other}`
-    return { code: 'hub-clear-secret', text: 'this is a private key in clear text', hint }
+    const hint = `move it to a file and use  ${key}: { file: ./key.pem }\n${other}`
+    return { code: 'hub-clear-secret', text: 'this value is a private key in plaintext', hint }
   }
   if (!isMasked && holds === 'url-password') {
     const hint =
       place.at(-1) === 'host'
-        ? 'write login and password as fields of their own'
+        ? 'move the credentials to the login and password fields'
         : `make the whole value a reference, for example  ${key}: { env: … }`
-    return { code: 'hub-clear-secret', text: 'this URL has a password in clear text', hint: `${hint}\n${other}` }
+    return { code: 'hub-clear-secret', text: 'this URL contains a plaintext password', hint: `${hint}\n${other}` }
   }
   const { code, text, hint } = clearSecret(place)
   return {
     code,
-    text: isMasked ? text : `this looks like a secret in clear text: ${because}`,
+    text: isMasked ? text : `this value looks like a plaintext secret: ${because}`,
     hint: `${hint}\n${other}`,
   }
 }

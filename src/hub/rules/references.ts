@@ -1,10 +1,12 @@
 /**
- * Rule: references are allowed and lead somewhere. Variables are set, files can be read, and paths in Vault have the right form.
+ * Checks that references are allowed and can be resolved: variables are set, files are readable and Vault paths are
+ * well-formed.
  *
- * The credentials of environments are not checked: those of production need not be at hand in development.
+ * The credentials of environments are not checked, because production credentials need not be available during
+ * development.
  *
- * Invariant: no message holds a value. The value is only checked for being there, being text, its size, and being a
- * port or a URI where one is needed.
+ * Invariant: messages never contain a value. Values are checked only for presence, encoding and size, and for being a
+ * valid port or URI where one is required.
  */
 import { dirname, relative, resolve } from 'node:path'
 import { isSecretName } from '../../airflow/detect/index.ts'
@@ -40,8 +42,8 @@ export function checkReferences(context: RuleContext): void {
 }
 
 /**
- * Returns false for a variable that is not set. A refused reference is an error only where its value is needed, so that
- * one team's file cannot stop `plenum revoke`.
+ * Checks one reference, and returns false if it is an unset variable. A disallowed reference is an error only if its
+ * value is needed, so that one team's file cannot block `plenum revoke`.
  */
 function checkReference(context: RuleContext, guard: ReferenceGuard, one: DraftEntry, field: DraftField): boolean {
   const { findings, layers, project } = context
@@ -80,11 +82,15 @@ function checkVariable(
   if (found.kind === 'value') {
     checkValue(findings, found.value, one, field, `the environment variable ${name}`)
   } else if (found.file === undefined) {
-    const text = `the environment variable ${name} is not UTF-8 text`
-    findings.error(spot, { code: 'hub-not-text', text, hint: 'set it in a UTF-8 terminal, or write it into a file' })
+    const text = `the environment variable ${name} is not valid UTF-8 text`
+    findings.error(spot, {
+      code: 'hub-not-text',
+      text,
+      hint: 'set it from a UTF-8 terminal, or put the value in a file',
+    })
   } else {
     const { file, line } = found
-    const text = `this line is not UTF-8 text, and ${name} is read from it`
+    const text = `this line, which ${name} is read from, is not valid UTF-8 text`
     const hint = saveAsUtf8(relative(draft.hub.folder, file.path), file.isMixed)
     findings.errorAt({ file: file.path, line, column: 1 }, field.path, { code: 'hub-not-text', text, hint })
   }
@@ -103,28 +109,28 @@ function checkFile(
     const beside = besideProjectFile(draft.hub, one, reference.path)
     const hint =
       beside === undefined || files.read(beside) === undefined
-        ? 'is it there, and may you read it? relative paths begin at the folder of plenum.yaml'
-        : `relative paths begin at the folder of plenum.yaml: write ${yamlPath(relative(draft.hub.folder, beside))}`
-    return findings.error(spot, { code: 'hub-file-unreadable', text: 'this file cannot be read', hint })
+        ? 'check that the file exists and is readable (relative paths start at the folder of plenum.yaml)'
+        : `use ${yamlPath(relative(draft.hub.folder, beside))} instead (relative paths start at the folder of plenum.yaml)`
+    return findings.error(spot, { code: 'hub-file-unreadable', text: 'cannot read the referenced file', hint })
   }
   const reading = readFileValue(content, reference)
-  if (reading.kind === 'value') return checkValue(findings, reading.value, one, field, 'this file')
+  if (reading.kind === 'value') return checkValue(findings, reading.value, one, field, 'the referenced file')
   const shown = relative(draft.hub.folder, reference.path)
   const text = describeNoText(reading, shown)
   if (reading.kind === 'too-large') return findings.error(spot, { code: 'hub-too-large', text })
   if (reading.kind === 'is-utf8')
-    return findings.error(spot, { code: 'hub-not-text', text, hint: 'leave encoding out' })
+    return findings.error(spot, { code: 'hub-not-text', text, hint: 'remove the encoding key' })
   const isAnyJson = one.entry.kind === 'variable' || splitFieldPath(field.name).length > 1
   const written = (encoding: string): string =>
     isAnyJson
       ? `{ file: { path: ${yamlPath(shown)}, encoding: ${encoding} } }`
       : `{ file: ${yamlPath(shown)}, encoding: ${encoding} }`
-  const ways = [`for a file that is not text, such as a keytab:  ${written('base64')}`]
-  if (!reading.isMixed) ways.push(`for text of an old Windows editor:  ${written('windows-1252')}`)
+  const ways = [`for a binary file, such as a keytab, use  ${written('base64')}`]
+  if (!reading.isMixed) ways.push(`for text saved by an old Windows editor, use  ${written('windows-1252')}`)
   findings.error(spot, { code: 'hub-not-text', text, hint: ways.join('\n') })
 }
 
-/** Where the file would be if the path began at the folder of the project's own file. */
+/** Resolves the path relative to the project file instead of plenum.yaml, to detect that mistake. */
 function besideProjectFile({ folder, projects }: Hub, { entry }: DraftEntry, path: string): string | undefined {
   const own = projects.find(({ name }) => name === entry.project)?.file
   return own === undefined ? undefined : resolve(dirname(own), relative(folder, path))
@@ -134,7 +140,7 @@ function yamlPath(path: string): string {
   return /^[\w./-]+$/.test(path) ? path : JSON.stringify(path)
 }
 
-/** Checks a value. `what` names the file or variable that has it. */
+/** Validates a resolved value. `what` describes its source file or variable in messages. */
 function checkValue(
   findings: Findings,
   value: Sensitive<string>,
@@ -145,14 +151,14 @@ function checkValue(
   const spot = { path: field.path, on: 'value' } as const
   const text = value.reveal()
   if (entry.kind === 'connection' && field.name === 'port' && text !== '' && parsePort(text) === undefined) {
-    findings.error(spot, { code: 'hub-port', text: `${what} does not hold a port: ${PORT_TEXT}` })
+    findings.error(spot, { code: 'hub-port', text: `${what} does not contain a valid port: expected ${PORT_TEXT}` })
   }
   const uri = entry.kind === 'connection' && field.name === URI_FIELD ? readUri(entry.id, value) : undefined
   if (uri?.kind === 'unreadable') {
     findings.error(spot, { code: 'hub-uri', text: `${what} ${NO_URI}`, hint: uri.hint ?? URI_HINT })
   }
   if (Buffer.byteLength(text) > MAX_VALUE_SIZE) {
-    const large = `${what} holds more than 1 MB, the most that Vault accepts as one value by default`
+    const large = `${what} is larger than 1 MB, Vault's default limit for a single value`
     findings.warning(spot, { code: 'hub-too-large', text: large })
   }
   const isSecret =
@@ -161,14 +167,14 @@ function checkValue(
   if (text !== '' || !isSecret) return
   findings.warning(spot, {
     code: 'hub-empty-value',
-    text: `${what} is ${field.reference.kind === 'env' ? 'set and ' : ''}empty`,
-    hint: field.reference.kind === 'env' ? 'is its line in the .env file still to be filled in?' : undefined,
+    text: `${what} is ${field.reference.kind === 'env' ? 'set but ' : ''}empty`,
+    hint: field.reference.kind === 'env' ? 'check whether its value is missing from the .env file' : undefined,
   })
 }
 
 /**
- * The most bytes that Vault accepts as one value by default: the limit of `max_json_string_value_length`, and of
- * entries in its integrated storage.
+ * Vault's default size limit for one value, in bytes. It applies both to `max_json_string_value_length` and to entries
+ * in integrated storage.
  */
 const MAX_VALUE_SIZE = 1024 * 1024
 
@@ -176,8 +182,8 @@ function whereToSet(name: string, { envFiles, folder }: Hub): string {
   const [first] = envFiles
   const what = isVariableName(name) ? name : 'it'
   return first === undefined
-    ? `set ${what}, or name a file that has it:  env_files: [.env]`
-    : `set ${what}, or write it into ${relative(folder, first)}`
+    ? `set ${what}, or specify an env file that defines it:  env_files: [.env]`
+    : `set ${what}, or add it to ${relative(folder, first)}`
 }
 
 function checkEnvFiles({ draft, findings }: RuleContext, layers: EnvLayers, isNeeded: boolean): void {
@@ -187,12 +193,12 @@ function checkEnvFiles({ draft, findings }: RuleContext, layers: EnvLayers, isNe
       const text = describeNoText({ kind: 'too-large', most: MAX_FILE_SIZE }, relative(draft.hub.folder, path))
       findings.error(spot, { code: 'hub-too-large', text })
     } else if (content === undefined && isNeeded) {
-      // A missing env file is an error only when a variable is missing, too. In CI the process environment may have
-      // them all.
+      // A missing env file is an error only if a variable is also missing. In CI, the process environment may provide
+      // all variables.
       findings.error(spot, {
         code: 'hub-env-file',
-        text: 'this file cannot be read',
-        hint: 'relative paths begin at the folder of plenum.yaml',
+        text: 'cannot read this env file',
+        hint: 'check the path (relative paths start at the folder of plenum.yaml)',
       })
     }
     for (const { line, text } of content?.problems ?? []) {
@@ -200,7 +206,7 @@ function checkEnvFiles({ draft, findings }: RuleContext, layers: EnvLayers, isNe
     }
     const [line] = badLines
     if (line === undefined || findings.errors.some(({ at }) => at.file === path)) continue
-    const text = 'this line is not UTF-8 text; python-dotenv refuses the whole file for it'
+    const text = 'this line is not valid UTF-8 text, so python-dotenv would reject the whole file'
     const hint = saveAsUtf8(relative(draft.hub.folder, path), isMixed)
     findings.warningAt({ file: path, line, column: 1 }, { code: 'hub-not-text', text, hint })
   }
@@ -213,20 +219,20 @@ function checkVaultReference(
   reference: Extract<Reference, { kind: 'vault' }>,
 ): void {
   const spot = { path: [...path, 'vault', 'path'], on: 'value' } as const
-  // A policy rule is made for exactly this path; a wildcard in it would allow more.
+  // This path is copied into a policy rule, where a wildcard would grant access to other paths.
   const complaint = formComplaint(reference.path)
   if (complaint !== undefined) return findings.error(spot, complaint)
   if (reference.path === entry.path) {
     return findings.error(spot, {
       code: 'hub-reference',
-      text: 'this is the path of the entry itself',
-      hint: 'use external when someone else writes it, or generate to keep what is there',
+      text: 'an entry cannot reference its own Vault path',
+      hint: 'use external if the value is set outside Plenum, or generate to keep the existing value',
     })
   }
   const { mount } = draft.hub.vault
   const inMount = reference.path.startsWith(`${mount}/`) ? reference.path.slice(mount.length + 1) : reference.path
   const short = inMount.replace(/^data\//, '')
   if (short === reference.path) return
-  const text = 'paths are written without the mount and without data/'
-  findings.warning(spot, { code: 'hub-vault-path', text, hint: `write ${short} when that is not meant` })
+  const text = 'a Vault reference path should not include the mount or data/'
+  findings.warning(spot, { code: 'hub-vault-path', text, hint: `did you mean ${short}?` })
 }

@@ -1,6 +1,6 @@
 /**
- * Rule: what is rotated lives in Vault alone, so that no apply brings the old value back. And because the operator's timer
- * carries rules out, a team's own file names neither a command nor an administrator.
+ * Checks rotation rules. A rotated value must be stored only in Vault, so that an apply cannot restore the old one. A
+ * project file may not specify a command or an admin, because the operator's timer executes the rules.
  */
 import type { DeclaredEntry, Hub, RotationRule } from '../hub.ts'
 import { covers, isOverridden } from '../override-merge.ts'
@@ -23,54 +23,69 @@ export function checkRotation({ draft: { hub, entries }, findings }: RuleContext
 
 function ofAuthor(hub: Hub, entry: DeclaredEntry, { by, admin, command }: RotationRule): Wrong {
   const isTeams = hub.projects.some(({ name, file }) => name === entry.project && file !== undefined)
-  // Not `isOverridden`: an override of `uri` decides every field, but not the rule.
+  // Use `covers`, not `isOverridden`: overriding `uri` replaces every field but not the rotation rule.
   if (!isTeams || (entry.override !== undefined && covers(entry.override, ['rotate']))) return undefined
-  // A login sends these fields to the team's host, and a reference could fill them with the secret of another project.
+  // A login sends these fields to a host that the team controls, so a reference could leak another project's secret
+  // through them.
   const sent = by === 'postgres' || by === 'mysql' ? ['host', 'login', 'schema'] : []
   const borrowed = sent.find(
     (one) => ['env', 'file', 'vault'].includes(entry.fields.get(one)?.kind ?? '') && !isOverridden(entry, one),
   )
   if (borrowed !== undefined)
-    return [`a project's own file may not take the ${borrowed} of a rotated connection from elsewhere`, 'write it out']
+    return [
+      `in a project file, the ${borrowed} of a rotated connection cannot be an env, file or vault reference`,
+      'use a literal value',
+    ]
   if (admin === undefined && command.length === 0) return undefined
   return [
-    "a project's own file may not name a command or an admin for rotation",
-    "the hub's operator writes this rotate into the overrides of the environment",
+    'a project file cannot specify a rotation command or admin',
+    "ask the hub's operator to add this rotate rule to the environment's overrides",
   ]
 }
 
 function ofValue(hub: Hub, { external, fields, path, id }: DeclaredEntry, { field, users }: RotationRule): Wrong {
   if (external)
     return [
-      'someone else writes an external entry, so Plenum cannot rotate it',
-      'declare its fields in place of external',
+      'cannot rotate an external entry, because its value is set outside plenum.yaml',
+      'replace `external: true` with the fields of the entry',
     ]
   if (!fields.has(field))
-    return ['the field to rotate is not declared', 'declare it as a field of its own, and name it with  field:']
+    return ['the field to rotate is not declared', 'declare it as a separate field, and set rotate.field to its name']
   const changing = users.length === 2 ? [field, 'login'] : [field]
   const decided = changing.find((one) => !['generate', 'prompt'].includes(fields.get(one)?.kind ?? ''))
   if (decided !== undefined)
     return [
-      `the next apply would bring the old ${decided} back after a rotation`,
-      'write { prompt: … } for it, which keeps the value that Vault has',
+      `the next apply would restore the old ${decided} after a rotation`,
+      'declare the field as { prompt: … }, which keeps the value stored in Vault',
     ]
   if (hub.airflow.options.get('core.fernet_key') === id)
-    return ["a new Fernet key would make Airflow's rows unreadable", 'use `airflow rotate-fernet-key`']
+    return [
+      "rotating the Fernet key would make the encrypted rows in Airflow's database unreadable",
+      'use `airflow rotate-fernet-key` instead',
+    ]
   const copier = hub.entries.find((other) =>
     [...other.fields.values()].some((one) => one.kind === 'vault' && one.path === path && changing.includes(one.field)),
   )
-  return copier && [`${copier.id} copies this value, and would keep the old one`, 'give it a credential of its own']
+  return (
+    copier && [
+      `${copier.id} copies this value and would keep the old one after a rotation`,
+      'give that entry its own credential',
+    ]
+  )
 }
 
 function ofKeys({ kind }: DeclaredEntry, { by, field, admin, users, command }: RotationRule): Wrong {
   const isDatabase = by === 'postgres' || by === 'mysql'
   if ((by === 'command') !== command.length > 0)
-    return ['by: command and the key command need each other', 'for example  { by: command, command: [./rotate.sh] }']
+    return [
+      '`by: command` and the `command` key must be used together',
+      'for example  { by: command, command: [./rotate.sh] }',
+    ]
   if (isDatabase && (kind !== 'connection' || field !== 'password'))
-    return [`by: ${by} is for the password of a connection`, 'use  by: command']
+    return [`\`by: ${by}\` can only rotate the password of a connection`, 'use  by: command']
   if ((admin !== undefined) !== users.length > 0 || (admin !== undefined && !isDatabase))
     return [
-      'admin and users need each other, and a database',
+      '`admin` and `users` must be used together, and only with `by: postgres` or `by: mysql`',
       'for example  { by: postgres, admin: dba, users: [a, b] }',
     ]
   return undefined
@@ -79,11 +94,17 @@ function ofKeys({ kind }: DeclaredEntry, { by, field, admin, users, command }: R
 function ofAdmin(hub: Hub, entry: DeclaredEntry, { admin, users }: RotationRule): Wrong {
   if (admin === undefined) return undefined
   const isDeclared = hub.entries.some((one) => one !== entry && one.kind === 'connection' && one.id === admin)
-  // The files of other projects may be unread. A rotation then finds out.
+  // The admin may be declared in a project file that was not read. In that case it is checked during the rotation.
   if (!isDeclared && hub.projects.every(({ file }) => file === undefined))
-    return ['admin is not the id of another connection', 'declare the connection that may change passwords']
+    return [
+      'rotate.admin must be the id of another declared connection',
+      'declare a connection with permission to change passwords',
+    ]
   const all = hub.entries.flatMap(({ rotate }) => (rotate?.admin === admin ? rotate.users : []))
   return users.some((user) => all.indexOf(user) !== all.lastIndexOf(user))
-    ? ['a user is named twice, so that one rotation would lock out the other', 'give each connection users of its own']
+    ? [
+        'a database user is listed twice, so one rotation would invalidate the password set by the other',
+        'give each connection its own database users',
+      ]
     : undefined
 }

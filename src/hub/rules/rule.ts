@@ -1,4 +1,4 @@
-/** The type of a rule, and what a rule gets to see. A rule changes nothing but the findings. */
+/** The types of a validation rule and its context. Rules have no side effects other than adding findings. */
 import type { HubDocument } from '../document.ts'
 import type { EnvSource } from '../dotenv.ts'
 import type { EnvLayers, HubFiles } from '../env-layers.ts'
@@ -12,11 +12,11 @@ export interface RuleContext {
   readonly findings: Findings
   readonly env: EnvSource
   readonly files: HubFiles
-  /** The variables of `env` references. Undefined when nobody needs to know whether references lead somewhere. */
+  /** The variables for `env` references. Undefined if references do not need to be resolved. */
   readonly layers: EnvLayers | undefined
-  /** Only this project's `env` and `file` references have to lead somewhere. Undefined: those of all projects. */
+  /** If set, only this project's `env` and `file` references must resolve. Otherwise those of all projects must. */
   readonly project: string | undefined
-  /** If given, errors of references are added here, not to the findings. */
+  /** If set, reference errors are added to this list instead of to `findings`. */
   readonly broken: BrokenReference[] | undefined
 }
 

@@ -1,4 +1,4 @@
-/** Rule: each project has folders of its own, and shares only with projects that exist. */
+/** Checks that each project has its own folders and shares entries only with existing projects. */
 import type { Hub } from '../hub.ts'
 import { SHARED, teamFolders } from '../layout.ts'
 import type { Complaint } from '../messages.ts'
@@ -13,13 +13,13 @@ export function checkTeams(context: RuleContext): void {
   checkIds(context)
 }
 
-/** Undefined when the hub has the project. */
+/** Returns an error if the hub has no such project, and undefined otherwise. */
 export function unknownProject({ projects }: Hub, project: string): Omit<Complaint, 'code'> | undefined {
   const names = projects.map(({ name }) => name)
   if (names.includes(project)) return undefined
   const meant = projects.find(({ vaultName }) => vaultName === project)?.name ?? nearestWord(project, names)
-  const hint = meant === undefined ? `there are ${names.join(', ')}` : `did you mean ${meant}?`
-  return { text: 'the hub has no such project', hint }
+  const hint = meant === undefined ? `valid projects: ${names.join(', ')}` : `did you mean ${meant}?`
+  return { text: 'unknown project', hint }
 }
 
 function checkVaultNames({ draft: { hub }, findings }: RuleContext): void {
@@ -27,11 +27,15 @@ function checkVaultNames({ draft: { hub }, findings }: RuleContext): void {
     const spot = { path: ['projects', name, ...(vaultName === undefined ? [] : ['vault_name'])], on: 'key' } as const
     const refuse = (text: string, hint: string): void => findings.error(spot, { code: 'hub-teams', text, hint })
     if (hub.teams !== undefined && (name === SHARED || vaultName === SHARED))
-      refuse(`${SHARED} is the folder that all teams read`, 'rename the project, and give its objects  shared: true')
+      refuse(
+        `the name ${SHARED} is reserved for the folder that all teams can read`,
+        'rename the project, and set  shared: true  on its entries',
+      )
     if (vaultName === undefined) continue
-    if (!isProjectName(vaultName)) refuse('a project cannot have this name', PROJECT_NAME_FORM)
+    if (!isProjectName(vaultName)) refuse('vault_name is not a valid project name', `use ${PROJECT_NAME_FORM}`)
     const other = hub.projects.find((one) => one.name !== name && [one.name, one.vaultName].includes(vaultName))
-    if (other !== undefined) refuse(`project ${other.name} has this name too`, 'give each project a name of its own')
+    if (other !== undefined)
+      refuse(`this name is already used by project ${other.name}`, 'give each project a unique name')
   }
 }
 
@@ -48,19 +52,22 @@ function checkSharing({ draft, document, findings }: RuleContext): void {
   }
 }
 
-/** In the common folder, the variable `trading/x` has the path that `x` has in the folder of trading. */
+/**
+ * Rejects variable keys that start with a team folder. The variable `trading/x` in the common folder would have the
+ * same path as `x` in the folder of team trading.
+ */
 function checkIds({ draft, findings }: RuleContext): void {
   const folders = new Set(teamFolders(draft.hub))
   for (const { entry, path } of draft.entries) {
     const [first = '', ...rest] = entry.id.split('/')
     if (entry.kind !== 'variable' || rest.length === 0 || !folders.has(first)) continue
-    const text = `${first}/ is the folder of a team, so no key may begin with it`
+    const text = `a variable key cannot start with ${first}/, because that is a team's folder`
     findings.error({ path, on: 'key' }, { code: 'hub-teams', text, hint: 'use _ instead of / in the key' })
   }
 }
 
 const NO_WALLS: Complaint = {
   code: 'hub-share',
-  text: 'the tasks of every project can read this and all else, because teams are not apart',
-  hint: 'write  teams: apart  in plenum.yaml',
+  text: 'sharing has no effect without team isolation: the tasks of every project can already read all connections and variables',
+  hint: 'set  teams: apart  in plenum.yaml',
 }

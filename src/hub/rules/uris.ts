@@ -1,6 +1,6 @@
 /**
- * Rule for connections with a `uri`: Airflow can read the URI, no secret stands in it in clear, and the connection has
- * no other field, because Airflow would not combine the two. The URIs that references lead to are checked in
+ * Checks connections that have a `uri`: Airflow must be able to parse it, it must contain no plaintext secret, and the
+ * connection must have no other fields, because Airflow would not combine them. URIs from references are checked in
  * `references.ts`.
  */
 import { findSecrets } from '../../airflow/detect/index.ts'
@@ -9,7 +9,7 @@ import { clearSecret } from '../clear-secret.ts'
 import { NO_URI, readUri, URI_FIELD, URI_HINT } from '../connection-uri.ts'
 import type { RuleContext } from './rule.ts'
 
-/** The fields that are allowed. A description is one of them, because a URI has no place for it. */
+/** The fields that a URI connection may have. `description` is allowed because a URI cannot contain one. */
 const BESIDE: readonly string[] = [URI_FIELD, 'description']
 
 export function checkUris({ draft, findings }: RuleContext): void {
@@ -18,15 +18,15 @@ export function checkUris({ draft, findings }: RuleContext): void {
     if (uri === undefined) continue
     const beside = fields.find(({ name }) => !BESIDE.includes(name))
     if (beside !== undefined) {
-      const text = 'a uri allows no other field except a description'
-      const hint = 'put it into the URI, or write all parts as fields'
+      const text = 'a connection with a uri cannot have other fields except description'
+      const hint = 'move this field into the URI, or replace the URI with separate fields'
       findings.error({ path: beside.path, on: 'key' }, { code: 'hub-uri', text, hint })
     }
     if (typeof uri.literal !== 'string') continue
     const spot = { path: [...path, URI_FIELD], on: 'value' } as const
     const reading = readUri(entry.id, sensitive(uri.literal))
     if (reading.kind === 'unreadable') {
-      findings.error(spot, { code: 'hub-uri', text: `this ${NO_URI}`, hint: reading.hint ?? URI_HINT })
+      findings.error(spot, { code: 'hub-uri', text: `this value ${NO_URI}`, hint: reading.hint ?? URI_HINT })
     } else if ([...reading.fields].some(isSecret)) {
       findings.error(spot, clearSecret(spot.path))
     }

@@ -1,9 +1,9 @@
 /**
- * Rule: the mount and the three folders below it (`vault` in plenum.yaml) are valid paths that do not overlap.
+ * Checks that the mount and its three folders (`vault` in plenum.yaml) are valid paths that do not overlap.
  *
- * The most common mistakes are a folder that begins with the mount, and `data/` in either. Clients add both themselves,
- * so Plenum would write to one place and Airflow would read another. If folders overlapped, a connection and a variable
- * could share a path, and a policy for one would open the other.
+ * The most common mistakes are starting a folder with the mount and including `data/`. Clients add both themselves, so
+ * Plenum and Airflow would use different paths. Overlapping folders would let a connection and a variable share a path,
+ * and a policy for one would grant access to the other.
  */
 import type { Hub } from '../hub.ts'
 import { OWN_ROOT } from '../layout.ts'
@@ -12,9 +12,9 @@ import type { RuleContext } from './rule.ts'
 
 const FOLDERS = ['connections', 'variables', 'projects'] as const
 const SEGMENT = /^[A-Za-z0-9_.-]+$/
-/** Mounts that Vault keeps for itself: no engine can be mounted there. */
+/** The mount paths that Vault reserves, where no engine can be mounted. */
 const RESERVED: ReadonlySet<string> = new Set(['sys', 'auth', 'cubbyhole', 'identity', 'audit'])
-/** Parts of KV's API paths. */
+/** Path segments that belong to the KV API. */
 const KV_WORDS: ReadonlySet<string> = new Set(['data', 'metadata'])
 
 export function checkVaultPaths({ draft, findings }: RuleContext): void {
@@ -33,31 +33,31 @@ export function checkVaultPaths({ draft, findings }: RuleContext): void {
       (one) => isWithin(vault[key], vault[one]) || isWithin(vault[one], vault[key]),
     )
     if (other === undefined) continue
-    const text = `this folder and that of ${other} overlap`
+    const text = `this folder overlaps with the ${other} folder`
     findings.error(
       { path: ['vault', key], on: 'value' },
       {
         code: 'hub-paths-overlap',
         text,
-        hint: 'give each a folder of its own, for example airflow/connections and airflow/variables',
+        hint: 'use separate folders, for example airflow/connections and airflow/variables',
       },
     )
   }
 }
 
-/** Checks the form of any path in Vault. */
+/** Checks the syntax of a Vault path. */
 export function formComplaint(path: string): Complaint | undefined {
   const trimmed = path.replace(/^\/+|\/+$/g, '')
   if (trimmed !== path) {
-    // If the rest is no path either, it may be a secret in the wrong place, and is not shown.
-    const hint = formComplaint(trimmed) === undefined ? `write ${trimmed}` : undefined
-    return { code: 'hub-vault-path', text: 'a path in Vault has no slash at its ends', hint }
+    // Suggest the trimmed path only if it is valid. Otherwise it may be a misplaced secret.
+    const hint = formComplaint(trimmed) === undefined ? `use ${trimmed} instead` : undefined
+    return { code: 'hub-vault-path', text: 'a Vault path must not start or end with a slash', hint }
   }
   const segments = path.split('/')
   if (segments.every((segment) => SEGMENT.test(segment) && segment !== '.' && segment !== '..')) return undefined
   return {
     code: 'hub-vault-path',
-    text: 'a path in Vault is made of parts with letters, digits, _ . and -, with one slash between them',
+    text: 'invalid Vault path: use segments of letters, digits, underscores, dots and hyphens, separated by single slashes',
   }
 }
 
@@ -67,37 +67,41 @@ function mountComplaint(mount: string): Complaint | undefined {
   if (segments.length > 1 && KV_WORDS.has(last)) {
     return {
       code: 'hub-vault-path',
-      text: `${last} does not belong in the mount: Vault's clients add it`,
-      hint: `write ${segments.slice(0, -1).join('/')}`,
+      text: `the mount must not end with /${last}, because Vault clients add it`,
+      hint: `use ${segments.slice(0, -1).join('/')} instead`,
     }
   }
   if (RESERVED.has(segments[0] ?? ''))
-    return { code: 'hub-vault-path', text: 'Vault keeps this mount for itself', hint: 'write secret, or another name' }
+    return {
+      code: 'hub-vault-path',
+      text: 'this mount path is reserved by Vault',
+      hint: 'use another name, such as secret',
+    }
   return undefined
 }
 
 function folderComplaint(path: string): Complaint | undefined {
   const [first = '', ...rest] = path.split('/')
   if (first === OWN_ROOT) {
-    const text = `Plenum keeps what is its own below ${OWN_ROOT}/, which nobody else may read`
-    return { code: 'hub-paths-overlap', text, hint: 'give it another folder, for example airflow/connections' }
+    const text = `${OWN_ROOT}/ is reserved for Plenum's own data, which other clients must not read`
+    return { code: 'hub-paths-overlap', text, hint: 'use another folder, for example airflow/connections' }
   }
   if (!KV_WORDS.has(first)) return undefined
-  const hint = rest.length === 0 ? undefined : `write ${rest.join('/')}`
-  return { code: 'hub-vault-path', text: `${first}/ does not belong in the path: Vault's clients add it`, hint }
+  const hint = rest.length === 0 ? undefined : `use ${rest.join('/')} instead`
+  return { code: 'hub-vault-path', text: `the path must not start with ${first}/, because Vault clients add it`, hint }
 }
 
 function beginsWithMount(vault: Hub['vault'], key: (typeof FOLDERS)[number]): Complaint {
   const rest = vault[key].slice(vault.mount.length + 1)
-  const text = `this path begins with the name of the mount, and will lie at ${vault.mount}/${vault[key]}`
+  const text = `this path starts with the mount name, so the full path will be ${vault.mount}/${vault[key]}`
   return {
     code: 'hub-vault-path',
     text,
-    hint: rest === '' ? 'is that meant? paths are written without the mount' : `write ${rest} when that is not meant`,
+    hint: rest === '' ? 'if that is not intended, specify the path without the mount' : `did you mean ${rest}?`,
   }
 }
 
-/** The same folder, or one somewhere below it. */
+/** Checks whether `path` is `folder` or is inside it. */
 function isWithin(path: string, folder: string): boolean {
   return path === folder || path.startsWith(`${folder}/`)
 }

@@ -1,4 +1,4 @@
-/** Rule: the versions of Airflow and of its HashiCorp provider are well-formed, and this Plenum knows them. */
+/** Checks that the Airflow and HashiCorp provider versions are well-formed and supported by this version of Plenum. */
 import { supportedRelease } from '../../airflow/index.ts'
 import type { Complaint } from '../messages.ts'
 import type { RuleContext } from './rule.ts'
@@ -17,8 +17,8 @@ export function checkVersions({ draft, findings }: RuleContext): void {
 }
 
 /**
- * The newest minor version of each Airflow that this Plenum knows. In Airflow 2 the provider alone decides how secrets
- * are read.
+ * The newest known minor version of each major Airflow version. In Airflow 2, only the provider version affects how
+ * secrets are read.
  */
 const KNOWN_AIRFLOW = { 2: 11, 3: 3 } as const
 const NEWEST_PROVIDER = { major: 4, minor: 8 } as const
@@ -30,28 +30,28 @@ const IS_KNOWN: Readonly<Record<Key, (version: readonly number[]) => boolean>> =
 }
 
 const MALFORMED: Readonly<Record<Key, Complaint>> = {
-  version: { code: 'hub-version', text: 'this is not a version of Airflow', hint: 'for example  version: "3.3"' },
+  version: { code: 'hub-version', text: 'invalid Airflow version', hint: 'for example  version: "3.3"' },
   provider: {
     code: 'hub-version',
-    text: 'this is not a version of apache-airflow-providers-hashicorp',
+    text: 'invalid apache-airflow-providers-hashicorp version',
     hint: 'for example  provider: "4.8"',
   },
 }
 
 const TOO_OLD: Readonly<Record<Key, Complaint>> = {
-  version: { code: 'hub-version', text: 'this Airflow is too old', hint: '2.0 is the oldest that can be used' },
-  provider: { code: 'hub-version', text: 'this provider is too old', hint: '2.0 is the oldest that can be used' },
+  version: { code: 'hub-version', text: 'this Airflow version is too old', hint: 'use version 2.0 or newer' },
+  provider: { code: 'hub-version', text: 'this provider version is too old', hint: 'use version 2.0 or newer' },
 }
 
 const UNKNOWN: Readonly<Record<Key, Complaint>> = {
   version: {
     code: 'hub-version',
-    text: 'how this version of Airflow reads secrets is not known; it is treated like the nearest one that is',
-    hint: `known are those up to 2.${KNOWN_AIRFLOW[2]}, and 3.0 to 3.${KNOWN_AIRFLOW[3]}`,
+    text: 'unknown Airflow version: assuming that it reads secrets like the nearest known version',
+    hint: `known versions: up to 2.${KNOWN_AIRFLOW[2]}, and 3.0 to 3.${KNOWN_AIRFLOW[3]}`,
   },
   provider: {
     code: 'hub-version',
-    text: 'how this version of the provider reads secrets is not known; it is treated like the newest one that is',
-    hint: `known are those up to ${NEWEST_PROVIDER.major}.${NEWEST_PROVIDER.minor}`,
+    text: 'unknown provider version: assuming that it reads secrets like the newest known version',
+    hint: `known versions: up to ${NEWEST_PROVIDER.major}.${NEWEST_PROVIDER.minor}`,
   },
 }

@@ -1,45 +1,48 @@
 /**
- * Ballast: room on the disk of an audit log that is taken beforehand, by a file, and given up piece by piece when the
- * disk is full, so that entries still find room while somebody makes more.
+ * The ballast is a file that reserves space on an audit log's disk. When the disk fills up, the file shrinks piece by
+ * piece, so that audit entries can still be written while the operator frees space.
  *
- * Invariants: only what an entry needs is given up, so whoever else fills the disk does not get the reserve at once. The
- * file grows only where as much again stays free: it never causes the shortage that it is for. What lies at its path and
- * is not a file of this user's is left alone.
+ * Invariants: only the space that an entry needs is released, so another process that is filling the disk cannot take
+ * the whole reserve at once. The file grows only if at least its full size would remain free, so it never causes a
+ * shortage itself. If its path is occupied by anything other than this user's own file, that path is not modified.
  */
 import { closeSync, constants, ftruncateSync, lstatSync, openSync, rmSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** No audit log may have this name. */
+/** The name of the ballast file. No audit log may use this name. */
 export const BALLAST_NAME = '.plenum-audit-reserve'
 
-/** Bytes that are taken, and given up, at once. */
+/** The number of bytes reserved or released in one step. */
 export const BALLAST_PIECE: number = 256 * 1024
 
 export interface BallastFile {
-  /** Bytes of the disk that it takes. @throws when something else has its path. */
+  /** Returns the disk space that the file uses, in bytes. @throws if something else occupies its path. */
   size(): number
-  /** Takes that many more. */
+  /** Grows the file by `bytes`. */
   append(bytes: number): Promise<void>
-  /** On the disk for good. */
+  /** Syncs the file to disk. */
   flush(): Promise<void>
   truncate(size: number): void
   remove(): void
 }
 
 export interface Ballast {
-  /** Bytes that it takes now. */
+  /** Returns the number of bytes currently reserved. */
   held(): number
-  /** Gives up a piece. False: there is none left. */
+  /** Releases one piece. Returns false if nothing is left to release. */
   release(): boolean
-  /** Takes what is missing, where `free` bytes of the disk allow it. True once it has all, and had not before. */
+  /**
+   * Grows to the full size if `free`, the free disk space in bytes, is sufficient. Returns true only if this call
+   * completed the reserve.
+   */
   grow(free: number): Promise<boolean>
-  /** Stops growing. The file stays. */
+  /** Stops growing, without deleting the file. */
   close(): void
   remove(): void
 }
 
-/** `bytes`: what it is to take, rounded down to whole pieces. */
+/** Creates a ballast that reserves `bytes`, rounded down to whole pieces. */
 export function createBallast(file: BallastFile, bytes: number): Ballast {
   const wanted = bytes - (bytes % BALLAST_PIECE)
   let growing = false
@@ -55,7 +58,7 @@ export function createBallast(file: BallastFile, bytes: number): Ballast {
   return {
     held: () => file.size(),
     release() {
-      // Whoever is short of room takes none.
+      // The disk is full, so stop any growth in progress.
       growing = false
       const size = file.size()
       if (size === 0) return false
@@ -64,7 +67,7 @@ export function createBallast(file: BallastFile, bytes: number): Ballast {
     },
     async grow(free) {
       const missing = wanted - file.size()
-      // A smaller one is wanted than last time.
+      // The file is larger than the configured size, so shrink it.
       if (missing < 0) file.truncate(wanted)
       if (growing || closed || missing <= 0 || free < missing + bytes) return false
       growing = true
@@ -84,22 +87,28 @@ export function createBallast(file: BallastFile, bytes: number): Ballast {
   }
 }
 
-/** Not following: a link there would have another file emptied. */
+/** Do not follow symlinks: a link at the ballast's path would cause another file to be truncated. */
 const FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW
 const UNIT = 512
 
-/** In a folder of the disk. `random` fills it with what no file system can make smaller. */
+/**
+ * Returns the ballast file in `folder`. It is filled with bytes from `random`, so that the file system cannot compress
+ * it.
+ */
 export function ballastFile(folder: string, random: (bytes: number) => Buffer): BallastFile {
   const path = join(folder, BALLAST_NAME)
 
-  /** Bytes of the disk; fewer than its length where a copy has holes. */
+  /**
+   * Returns the bytes that the file uses on disk, which is less than its length if it is sparse. Returns undefined if
+   * it does not exist.
+   */
   function taken(): number | undefined {
     const found = lstatSync(path, { throwIfNoEntry: false })
     if (found === undefined) return undefined
     const user = process.getuid?.()
-    // A file with a second name may be somebody's log.
+    // Reject a file with another hard link, because it might be someone's log.
     if (!found.isFile() || found.nlink > 1 || (user !== undefined && found.uid !== user))
-      throw new Error(`${path} is no file of this user alone: remove it`)
+      throw new Error(`${path} must be a regular file owned by this user, with no other hard links: remove it`)
     return Math.min(found.size, found.blocks * UNIT)
   }
 

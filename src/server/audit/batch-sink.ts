@@ -1,18 +1,21 @@
 /**
- * Lines to a device that takes its time: a connection, another process.
+ * Writes audit lines in batches to an asynchronous device, such as a socket or another process.
  *
- * Invariant: `write` resolves only after the device has taken the line. While it takes one batch, the lines that come are
- * gathered for the next: the slower the device, the more lines share one delivery. When a delivery fails, every line of
- * it is rejected; the next one starts anew.
+ * Invariant: `write` resolves only after the device has accepted the line. Lines that arrive while a batch is being
+ * sent are queued for the next one, so a slower device gets larger batches. If a delivery fails, all its lines are
+ * rejected, and the next delivery starts fresh.
  */
 import { type AuditSink, AuditWriteError, rejectAll, type WaitingLine } from './line-sink.ts'
 
 export interface BatchDevice {
-  /** For messages: `the audit socket tcp localhost:9090`. */
+  /** The device's name in messages, such as `the audit socket tcp localhost:9090`. */
   readonly name: string
-  /** Resolves once all lines are taken, rejects when that is not known of all. Called one at a time. Never hangs. */
+  /**
+   * Resolves when the device has accepted all lines, and rejects if any line is unconfirmed. Never called concurrently.
+   * Must not hang.
+   */
   send(lines: readonly string[]): Promise<void>
-  /** The next delivery starts anew. */
+  /** Resets the device, so that the next delivery opens it again. */
   reopen(): void
   close(): void
 }
@@ -40,7 +43,7 @@ export function createBatchSink(device: BatchDevice): AuditSink {
 
   return {
     write(line) {
-      if (closed) return Promise.reject(new AuditWriteError(`cannot write ${device.name}: it is closed`))
+      if (closed) return Promise.reject(new AuditWriteError(`cannot write to ${device.name}: the device is closed`))
       return new Promise((resolve, reject) => {
         waiting.push({ line, resolve, reject })
         if (busy) return

@@ -1,8 +1,9 @@
 /**
- * The audit broker: every device gets every entry; a request goes on when at least one has stored it.
+ * The audit broker sends every audit entry to every device. A request proceeds if at least one device has stored the
+ * entry.
  *
- * Invariant: with a device enabled, nothing is done before its request entry is stored, and nothing is answered before
- * its response entry is (S44). With none, there is no audit and everything is allowed, as in Vault.
+ * Invariant: when a device is enabled, no request is executed before its request entry is stored, and no response is
+ * sent before its response entry is stored. With no device, auditing is off and all requests proceed, as in Vault.
  */
 import { Durations, type DurationSummary } from '../logical/durations.ts'
 import { LogicalError } from '../logical/index.ts'
@@ -10,10 +11,10 @@ import { type AuditedRequest, type AuditedResponse, createEntries, type Entries,
 import { createHasher, type Hasher } from './hash.ts'
 import { type AuditSink, type DiskRoom, reasonOf } from './line-sink.ts'
 
-/** Of devices; an `error` is one of the device. */
+/** A change in the state of an audit device. `error` is the error that the device raised. */
 export type AuditEvent =
   | { readonly kind: 'audit-failed'; readonly path: string; readonly error: unknown }
-  /** It takes entries again. */
+  /** The device accepts entries again after a failure. */
   | { readonly kind: 'audit-recovered'; readonly path: string; readonly refused: number }
   | { readonly kind: 'audit-reopened'; readonly path: string }
 
@@ -24,14 +25,14 @@ interface Device {
   stored: number
   refused: number
   lastFailure: AuditFailure | undefined
-  /** What it did not take since it last took one. */
+  /** The number of entries that the device failed to store since its last successful write. */
   missed: number
   failingSince: number | undefined
 }
 
-/** What the next line or lines are of. */
+/** The request, and optionally the response, that one write records. */
 interface Stored {
-  /** Of entries. */
+  /** The number of audit entries in the write. */
   readonly count: 1 | 2
   readonly request: AuditedRequest
   readonly response?: AuditedResponse
@@ -43,19 +44,19 @@ export interface AuditFailure {
   readonly time: number
 }
 
-/** How a device does since the server was unsealed. */
+/** A device's statistics since the server was unsealed. */
 export interface AuditDeviceStatus {
-  /** With trailing slash, as in `sys/audit`. */
+  /** The device's path, with a trailing slash as in `sys/audit`. */
   readonly path: string
-  /** Entries it took. */
+  /** The number of entries that the device stored. */
   readonly stored: number
-  /** Entries it did not take. */
+  /** The number of entries that the device failed to store. */
   readonly refused: number
-  /** Also of a device that takes entries again. */
+  /** The most recent failure. Stays set after the device recovers. */
   readonly lastFailure: AuditFailure | undefined
-  /** Unix milliseconds; `undefined` while it takes entries. */
+  /** When the current outage began, in Unix milliseconds. `undefined` while the device is healthy. */
   readonly failingSince: number | undefined
-  /** Of the disk that it writes to; `undefined` for a device that has none. */
+  /** The space on the disk that the device writes to. `undefined` if it does not write to a disk. */
   readonly disk: DiskRoom | undefined
 }
 
@@ -68,8 +69,8 @@ export class AuditBroker {
   readonly #responseTimes = new Durations()
 
   /**
-   * `report` is told of each device that did not take an entry, or could not be opened, also when another one did.
-   * `now` in Unix milliseconds; `elapsed` in ms of a clock that never goes back.
+   * `report` is called whenever a device fails to store an entry or cannot be opened, even if another device succeeded.
+   * `now` returns Unix milliseconds, and `elapsed` returns milliseconds from a monotonic clock.
    */
   constructor(report: (event: AuditEvent) => void, now: () => number, elapsed: () => number) {
     this.#report = report
@@ -96,7 +97,10 @@ export class AuditBroker {
     })
   }
 
-  /** A device that cannot be made: it takes no entry, and counts, so that a server with no other refuses requests. */
+  /**
+   * Adds a placeholder for a device that cannot be created. It rejects every entry but counts as enabled, so a server
+   * with no working device rejects requests.
+   */
   addRefusing(name: string, error: Error): void {
     const sink: AuditSink = {
       write: () => Promise.reject(error),
@@ -119,13 +123,13 @@ export class AuditBroker {
     return this.#devices.has(name)
   }
 
-  /** Writes the entry that shows a new device works. @throws what the device throws. */
+  /** Writes a test entry to verify that a new device works. @throws the device's error. */
   async test(name: string): Promise<void> {
     const device = this.#devices.get(name)
     await device?.sink.write(device.entries.test(this.#now()))
   }
 
-  /** Every device opens anew what it writes to (SIGHUP). One that cannot is reported, and the others go on. */
+  /** Reopens every device's output (on SIGHUP). A failure is reported and does not affect the other devices. */
   reopen(): void {
     for (const [name, device] of this.#devices) {
       try {
@@ -137,7 +141,10 @@ export class AuditBroker {
     }
   }
 
-  /** A device that is in the table and cannot be opened: it stays, and every line tries again. */
+  /**
+   * Records that an enabled device could not be opened. The device stays enabled, and every write tries to open it
+   * again.
+   */
   failed(name: string, error: unknown): void {
     const device = this.#devices.get(name)
     if (device !== undefined) this.#fail(name, device, error)
@@ -154,30 +161,31 @@ export class AuditBroker {
     }))
   }
 
-  /** How long entries took to be stored, on all devices. */
+  /** Returns how long it took to store entries, across all devices. */
   times(): { readonly requests: DurationSummary; readonly responses: DurationSummary } {
     const now = this.#elapsed()
     return { requests: this.#requestTimes.summary(now), responses: this.#responseTimes.summary(now) }
   }
 
-  /** For `sys/audit-hash`. `undefined` when there is no such device. */
+  /** Hashes `input` with a device's salt, for `sys/audit-hash`. Returns `undefined` if the device does not exist. */
   hash(name: string, input: string): string | undefined {
     return this.#devices.get(name)?.hasher.text(input)
   }
 
-  /** @throws {LogicalError} `internal`, when no device took it. */
+  /** Stores a request entry. @throws {LogicalError} `internal`, if no device stored it. */
   request(request: AuditedRequest, error: string | undefined): Promise<void> {
     return this.#store({ count: 1, request }, ({ entries }) => entries.request(request, error))
   }
 
-  /** @throws {LogicalError} `internal`, when no device took it. */
+  /** Stores a response entry. @throws {LogicalError} `internal`, if no device stored it. */
   response(request: AuditedRequest, response: AuditedResponse, error: string | undefined): Promise<void> {
     return this.#store({ count: 1, request, response }, ({ entries }) => entries.response(request, response, error))
   }
 
   /**
-   * Both entries of a request that has no effect, in one write. The answer waits for it as for two.
-   * @throws {LogicalError} `internal`, when no device took them.
+   * Stores the request and response entries in one write, for a request without side effects. The response must still
+   * wait for the write.
+   * @throws {LogicalError} `internal`, if no device stored them.
    */
   exchange(
     request: AuditedRequest,
@@ -204,7 +212,7 @@ export class AuditBroker {
     if (!stored.includes(true)) throw new LogicalError('internal', 'internal error', 'wrapped')
   }
 
-  /** Two entries in one write took as long each. */
+  /** Records the duration of a write. If it contained two entries, the full duration counts for each. */
   #noteTime({ count, response }: Stored, began: number): void {
     const ended = this.#elapsed()
     if (count === 2 || response === undefined) this.#requestTimes.note(ended - began, ended)

@@ -1,4 +1,7 @@
-/** From settings to a device. Nothing is opened yet: `reopen` does it where that can fail early, otherwise the first line. */
+/**
+ * Creates an audit device from its settings. The device is opened later: by `reopen`, which detects failures early, or
+ * by the first write.
+ */
 import { dirname } from 'node:path'
 import type { DeviceTarget } from './device-settings.ts'
 import type { DiskReserves } from './disk-reserve.ts'
@@ -8,14 +11,17 @@ import { createSocketDevice } from './socket-device.ts'
 import { createDiscardDevice, createStdoutDevice, type WriteText } from './special-files.ts'
 import { createSyslogDevice } from './syslog-device.ts'
 
-/** What the server that a device runs in gives it. */
+/** The resources that the server provides to its audit devices. */
 export interface DeviceSurroundings {
-  /** Standard output. `undefined` where it belongs to someone else: the device cannot be enabled. */
+  /**
+   * Writes to standard output. `undefined` if stdout is used for something else, in which case a stdout device cannot
+   * be enabled.
+   */
   readonly stdout: WriteText | undefined
   readonly reserves: DiskReserves
 }
 
-/** @throws {AuditWriteError} when there can be no such device here. */
+/** Creates the device for `target`. @throws {AuditWriteError} if this server cannot provide such a device. */
 export function createDevice(target: DeviceTarget, { stdout, reserves }: DeviceSurroundings): AuditSink {
   switch (target.kind) {
     case 'file':
@@ -26,7 +32,9 @@ export function createDevice(target: DeviceTarget, { stdout, reserves }: DeviceS
       })
     case 'stdout':
       if (stdout === undefined)
-        throw new AuditWriteError('the standard output of this server is used for something else')
+        throw new AuditWriteError(
+          'cannot write the audit log to stdout: this server uses its standard output for something else',
+        )
       return createStdoutDevice(stdout)
     case 'discard':
       return createDiscardDevice()

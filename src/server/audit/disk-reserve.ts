@@ -1,46 +1,50 @@
 /**
- * The room that is to stay free on the disk of audit logs, folder by folder. A full disk refuses every request, so it is
- * told before: once when the room falls below the reserve, and once when it is back. Where the server holds the reserve in
- * a file (`ballast.ts`), that gives way to entries once the disk is full, and whoever runs the server is told loudly.
+ * Monitors the free disk space in each folder that has audit logs. A full disk makes the server reject every request,
+ * so it warns early: once when free space falls below the reserve, and once when it recovers. If the reserve is held in
+ * a ballast file (`ballast.ts`), a full disk releases that space for new entries and reports an error to the operator.
  *
- * Entries are written to the last byte, because a refusal before that would be the outage it warns of.
+ * Entries are written until the disk is completely full, because rejecting them earlier would cause the very outage
+ * that the warning is meant to prevent.
  */
 import { freeBytes } from '../storage/index.ts'
 import { type Ballast, BALLAST_NAME, ballastFile, createBallast } from './ballast.ts'
 import { type DiskRoom, reasonOf } from './line-sink.ts'
 
-/** Something that whoever runs the server must know, in words. */
+/** A message for the server's operator. */
 export interface Notice {
   readonly severity: 'info' | 'warn' | 'error'
   readonly text: string
 }
 
 export interface DiskReserveOptions {
-  /** Bytes that are to stay free for a process that is not root. */
+  /** The number of bytes that should remain available to a non-root process. */
   readonly bytes: number
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
-  /** Told of each change. */
+  /** Called whenever the state of the free space or the reserve changes. */
   readonly report: (notice: Notice) => void
-  /** Free bytes of the disk a folder lies on. Default: the system's answer. */
+  /** Returns the free bytes on a folder's disk. Defaults to querying the operating system. */
   readonly free?: (folder: string) => number
-  /** Makes the file that holds the reserve of a folder. Default: nothing is held. */
+  /** Creates the ballast that holds a folder's reserve. By default no space is held. */
   readonly hold?: ((folder: string, bytes: number) => Ballast) | undefined
 }
 
-/** The reserve of one folder. */
+/** The disk reserve of one folder. */
 export interface DiskReserve {
-  /** Looks, at most once a second. Never throws. */
+  /** Checks the free space, at most once per second. Never throws. */
   look(): void
-  /** Does what needs room, giving up the reserve for as long as the disk refuses it. @throws what `work` throws at last. */
+  /**
+   * Runs `work`, releasing part of the reserve and retrying each time the disk is full.
+   * @throws the last error from `work`.
+   */
   giveWay<T>(work: () => T): T
   room(): DiskRoom
   close(): void
-  /** Nobody writes there any more. */
+  /** Deletes the ballast file. Called when no audit log uses the folder anymore. */
   remove(): void
 }
 
-/** Between two looks: what a server writes meanwhile is far less than a reserve. */
+/** The minimum time between two checks. A server writes far less than the reserve in this time. */
 const CHECK_INTERVAL_MS = 1000
 
 type Room = 'enough' | 'short' | 'unknown'
@@ -54,29 +58,32 @@ export function createDiskReserve(
   let ballast = hold?.(folder, bytes)
   let given = false
 
-  /** Without it the server goes on as one that holds no reserve. */
+  /** Reports a ballast failure and continues without a ballast. */
   function withoutBallast(cause: unknown): void {
     ballast?.close()
     ballast = undefined
     report({
       severity: 'error',
-      text: `the reserve for the audit logs in ${folder} cannot be held: ${reasonOf(cause)}`,
+      text: `cannot reserve disk space for the audit logs in ${folder}: ${reasonOf(cause)}`,
     })
   }
 
   function look(): { readonly room: Room; readonly notice: Notice; readonly left: number } {
     try {
       const left = free(folder)
-      const text = `${inMebibytes(left)} MiB are free on the disk of the audit logs in ${folder}`
+      const text = `${inMebibytes(left)} MiB free on the disk for the audit logs in ${folder}`
       return left < bytes
         ? {
             room: 'short',
-            notice: { severity: 'warn', text: `only ${text}: make room, a full disk refuses every request` },
+            notice: {
+              severity: 'warn',
+              text: `only ${text}: free up space, because the server rejects every request when the disk is full`,
+            },
             left,
           }
-        : { room: 'enough', notice: { severity: 'info', text: `${text} again` }, left }
+        : { room: 'enough', notice: { severity: 'info', text: `disk space has recovered: ${text}` }, left }
     } catch (cause) {
-      const text = `cannot tell how much room the audit logs in ${folder} have: ${reasonOf(cause)}`
+      const text = `cannot check the free disk space for the audit logs in ${folder}: ${reasonOf(cause)}`
       return { room: 'unknown', notice: { severity: 'warn', text }, left: 0 }
     }
   }
@@ -85,13 +92,13 @@ export function createDiskReserve(
     try {
       if ((await ballast?.grow(left)) !== true || !given) return
       given = false
-      report({ severity: 'info', text: `the reserve for the audit logs in ${folder} is held again` })
+      report({ severity: 'info', text: `the disk space reserve for the audit logs in ${folder} has been restored` })
     } catch (cause) {
       withoutBallast(cause)
     }
   }
 
-  /** Whether there is room now that was not there before. */
+  /** Releases one piece of the ballast. Returns whether any space was freed. */
   function release(): boolean {
     if (ballast === undefined) return false
     try {
@@ -100,7 +107,7 @@ export function createDiskReserve(
         given = true
         report({
           severity: 'error',
-          text: `the disk of the audit logs in ${folder} is full: entries use the reserve, of which ${inMebibytes(ballast.held())} MiB are left. Make room now: without it every request is refused`,
+          text: `the disk for the audit logs in ${folder} is full, and new entries are using the reserved space (${inMebibytes(ballast.held())} MiB left). Free up space now: the server rejects every request once the reserve runs out`,
         })
       }
       return released
@@ -113,7 +120,7 @@ export function createDiskReserve(
   return {
     look() {
       const time = now()
-      // A clock that was set back must not stop the looking.
+      // Also check if the clock was set back, which would otherwise suspend the checks.
       if (time >= looked && time - looked < CHECK_INTERVAL_MS) return
       looked = time
       const { room, notice, left } = look()
@@ -144,10 +151,10 @@ export function createDiskReserve(
   }
 }
 
-/** One of each folder, made when the first log there asks for it. */
+/** One reserve per folder, created when the first audit log in that folder needs it. */
 export interface DiskReserves {
   of(folder: string): DiskReserve
-  /** Gives back what is held for folders that are not among these. */
+  /** Releases the reserves of all folders that are not in `folders`. */
   keepOnly(folders: ReadonlySet<string>): void
   close(): void
 }
@@ -175,7 +182,7 @@ export function createDiskReserves(options: DiskReserveOptions): DiskReserves {
   }
 }
 
-/** Holds reserves in files. */
+/** Returns a `hold` function that reserves space with ballast files. */
 export function holdInFiles(random: (bytes: number) => Buffer): NonNullable<DiskReserveOptions['hold']> {
   return (folder, bytes) => createBallast(ballastFile(folder, random), bytes)
 }
@@ -186,7 +193,7 @@ function isNoRoom(error: unknown): boolean {
   return error instanceof Error && 'code' in error && NO_ROOM.has(error.code)
 }
 
-/** For a display: what cannot be told is left out. */
+/** Returns `undefined` instead of throwing, so that a status display omits a value that is unavailable. */
 function quietly<T>(ask: () => T | undefined): T | undefined {
   try {
     return ask()

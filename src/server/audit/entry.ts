@@ -1,32 +1,32 @@
 /**
- * The lines of the audit log, as Vault writes them: one JSON object a line, keys omitted when empty.
+ * Formats audit log lines the way Vault does: one JSON object per line, with empty keys omitted. Pure.
  *
- * Pure: facts and a hasher in, text out. Errors stand in clear, so no error text may hold a submitted value (S10).
+ * Errors are logged in plaintext, so an error message must never contain a submitted value.
  */
 import { type JsonObject, stringifyJson } from '../../base/json/index.ts'
 import { formatInstant } from '../logical/duration.ts'
 import type { AuthBlock, Operation, TokenEntry, WrapInfo } from '../logical/index.ts'
 import { CLEAR, type Hasher } from './hash.ts'
 
-/** What is known of a request when its line is written. */
+/** The information available about a request when its audit line is written. */
 export interface AuditedRequest {
   readonly id: string
   readonly operation: Operation | 'help'
-  /** Without `/v1/`. */
+  /** The request path, without the `/v1/` prefix. */
   readonly path: string
   readonly data: JsonObject | undefined
   readonly clientToken: string
-  /** Those that the operator wants in the log. */
+  /** The request headers that the operator configured to be logged. */
   readonly headers: readonly { readonly name: string; readonly value: string; readonly hmac: boolean }[]
   readonly caller: TokenEntry | undefined
   readonly remoteAddress: string
   readonly remotePort: number
   readonly mount: AuditedMount | undefined
-  /** Names of the policies that allowed it; `undefined` while nothing has been decided. */
+  /** The names of the policies that allowed the request. `undefined` before authorization has been decided. */
   readonly grantedBy: readonly string[] | undefined
   /** Unix milliseconds. */
   readonly time: number
-  /** Seconds; 0 or absent when the answer is not to be wrapped. */
+  /** The response-wrapping TTL in seconds. 0 or absent if the response is not wrapped. */
   readonly wrapTtl?: number
 }
 
@@ -35,7 +35,7 @@ export interface AuditedMount {
   readonly type: string
   readonly accessor: string
   readonly class: 'secret' | 'auth' | 'system'
-  /** Names of top-level fields that stay in clear. */
+  /** The names of top-level fields that are logged in plaintext. */
   readonly config: {
     readonly auditNonHmacRequestKeys: readonly string[]
     readonly auditNonHmacResponseKeys: readonly string[]
@@ -47,23 +47,23 @@ export interface AuditedResponse {
   readonly auth: AuthBlock | undefined
   readonly warnings: readonly string[]
   readonly time: number
-  /** Of a wrapped answer, of which nothing else is told. */
+  /** Set for a wrapped response. Nothing else about such a response is logged. */
   readonly wrapInfo?: WrapInfo | undefined
 }
 
 export interface EntryOptions {
-  /** Default true. */
+  /** Whether to hash token accessors. Defaults to true. */
   readonly hmacAccessor: boolean
   readonly elideListResponses: boolean
-  /** Default false. True writes every secret in clear. */
+  /** Whether to log every secret in plaintext. Defaults to false. */
   readonly logRaw: boolean
-  /** Before each line. Default empty. */
+  /** Text to prepend to each line. Empty by default. */
   readonly prefix: string
 }
 
 /**
- * Builds lines for one device. What comes again and again is built once and kept as long as it lives: what is said of a
- * token, of a mount, of the policies that granted.
+ * Creates the line formatter for one device. The JSON for a token, a mount or a list of granting policies is built once
+ * and cached for the lifetime of that object.
  */
 export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   const { prefix } = options
@@ -71,7 +71,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   const callers = new WeakMap<TokenEntry, string>()
   const mounts = new WeakMap<AuditedMount, string>()
   const grants = new WeakMap<readonly string[], string>()
-  /** Of requests under way, whose second line is still to come. */
+  /** Cached `auth` and `request` members of in-flight requests, reused for their response line. */
   const subjects = new WeakMap<AuditedRequest, string>()
   const accessor = (value: string) => (options.hmacAccessor ? hasher.text(value) : value)
 
@@ -144,7 +144,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
     )
   }
 
-  /** `auth` and `request`: the same in both lines. */
+  /** Returns the `auth` and `request` members, which are the same in the request line and the response line. */
   function subject(request: AuditedRequest): string {
     return remembered(subjects, request, () => members(authMember(request), requestMember(request)))
   }
@@ -193,7 +193,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
     return hashed(shown, request.mount?.config.auditNonHmacResponseKeys)
   }
 
-  /** `clear`: top-level keys whose values are left as they are. */
+  /** Serializes `data` with its strings hashed, except under the top-level keys listed in `clear`. */
   function hashed(data: JsonObject, clear: readonly string[] = []): string {
     if (!clear.some((key) => Object.hasOwn(data, key))) return hasher.json(data)
     const entries = Object.entries(data).map(([key, value]) =>
@@ -229,8 +229,8 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
 
   return {
     /**
-     * Does the long part of the work on the next line or lines of a request, letting others have their turn; `undefined`
-     * when there is none.
+     * Hashes large request and response data ahead of time, yielding to the event loop as it goes. Returns `undefined`
+     * if nothing is large enough to need this.
      */
     prepare(request: AuditedRequest, response?: AuditedResponse): Promise<void> | undefined {
       return hasher.prepare(
@@ -238,14 +238,14 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
         isElided(request) ? undefined : response?.data,
       )
     },
-    /** The entry that shows a new device works. */
+    /** Formats the test entry that verifies a new device. */
     test: (time: number): string => line('request', time, [TEST_REQUEST]),
-    /** `error` when the request was refused before it reached a backend. */
+    /** Formats a request line. `error` is set if the request was rejected before it reached a backend. */
     request: (request: AuditedRequest, error: string | undefined): string =>
       requestLine(subject(request), request, error),
     response: (request: AuditedRequest, response: AuditedResponse, error: string | undefined): string =>
       responseLine(subject(request), request, response, error),
-    /** Both lines of one request. */
+    /** Formats both the request line and the response line. */
     exchange(
       request: AuditedRequest,
       refusal: string | undefined,
@@ -260,7 +260,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
 
 export type Entries = ReturnType<typeof createEntries>
 
-/** Of a list only how long it is. */
+/** Replaces the contents of a list response with their counts. */
 function elided(data: JsonObject): JsonObject {
   const { keys, key_info: info } = data
   const out = Object.assign(Object.create(null) as JsonObject, data)
@@ -276,7 +276,7 @@ function errorMember(error: string | undefined): string {
   return error === undefined ? '' : member('error', text(error))
 }
 
-/** `"name":value`. An empty text stands for a member that is left out. */
+/** Formats a JSON member as `"name":value`. Callers use an empty string for an omitted member. */
 function member(name: string, value: string): string {
   return `"${name}":${value}`
 }

@@ -1,13 +1,12 @@
 /**
- * The file device: one regular file that is appended to.
+ * The file audit device: appends to one regular file.
  *
- * Invariants: the file has the mode it is to have whatever the umask says, 0600 unless told otherwise, and never an
- * execute bit (S13, S14). A link, a pipe or a device at its path is refused: the folder was allowed, not what it may
- * point to. Entries go to the file that has the path now: before each turn's write the path is looked at, and a file
- * that was deleted, rotated away or replaced is left for the one at the path, which is made where there is none. So no
- * request is recorded in a file that nobody can find any more.
+ * Invariants: the file has the configured mode (0600 by default) regardless of the umask, and is never executable. A
+ * symlink, pipe or device at the path is rejected, because only the folder was approved, not a link's target. The path
+ * is checked before each batch of writes. If the file was deleted, rotated or replaced, the device switches to the file
+ * now at the path, creating it if needed, so no request is logged to a file that can no longer be found.
  *
- * Not here: fsync for each line. Vault does not do it either: the log survives a crash of the process, not of the host.
+ * Lines are not fsynced individually. As in Vault, the log survives a crash of the process but not of the host.
  */
 import { closeSync, constants, fchmodSync, fstatSync, lstatSync, openSync, readSync, writeSync } from 'node:fs'
 import type { DiskReserve } from './disk-reserve.ts'
@@ -15,9 +14,9 @@ import { type AuditSink, AuditWriteError, createLineSink, reasonOf } from './lin
 
 interface FileDeviceOptions {
   readonly path: string
-  /** Permission bits. Default 0600; execute bits are dropped; 0 leaves those of a file that is there. */
+  /** The file's permission bits (default 0600). Execute bits are ignored. 0 keeps the mode of an existing file. */
   readonly mode?: number
-  /** Of its folder. Default: the room on the disk is not watched. */
+  /** The disk reserve of the file's folder. If omitted, free space is not monitored. */
   readonly reserve?: DiskReserve
 }
 
@@ -25,31 +24,36 @@ const DEFAULT_MODE = 0o600
 const PERMISSION_BITS = 0o777
 const READ_WRITE_BITS = 0o666
 
-/** Not blocking: to open a pipe that nobody reads would stop the server. Reading: to see how the file ends. */
+/**
+ * `O_NONBLOCK`, because opening a pipe with no reader would hang the server. `O_RDWR`, to check whether the file ends
+ * with a complete line.
+ */
 const FLAGS = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT | constants.O_NOFOLLOW | constants.O_NONBLOCK
 
 interface OpenFile {
   readonly descriptor: number
-  /** Which file it is: two of a path differ in one of them. */
+  /** The device and inode numbers identify the file, and reveal when another file has replaced it at the same path. */
   readonly device: bigint
   readonly inode: bigint
   readonly torn: boolean
 }
 
 /**
- * Not opened yet: `reopen` opens it, or the first line.
- * @throws {AuditWriteError} when the mode is none.
+ * Creates a file device. The file is opened by `reopen` or by the first write.
+ * @throws {AuditWriteError} if `mode` is invalid.
  */
 export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDeviceOptions): AuditSink {
   const name = `the audit log ${path}`
-  if ((mode & ~PERMISSION_BITS) !== 0) throw new AuditWriteError(`${name} may have permission bits only as its mode`)
+  if ((mode & ~PERMISSION_BITS) !== 0)
+    throw new AuditWriteError(`invalid mode for ${name}: only permission bits are allowed`)
   const withRoom = <T>(work: () => T): T => (reserve === undefined ? work() : reserve.giveWay(work))
   let file: OpenFile | undefined
-  /** Opened since the last turn. */
+  /** Whether the file was opened since the last batch. */
   let fresh = false
 
   function reopen(): void {
-    // The new one first: when it cannot be opened, the old one still takes entries, unless it lost its path.
+    // Open the new file before closing the old one. If that fails, the old file still receives entries, as long as it
+    // is still at the path.
     const next = openLog(path, name, mode & READ_WRITE_BITS, withRoom)
     const last = file
     file = next
@@ -67,7 +71,7 @@ export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDev
       return file.torn ? 'torn' : 'whole'
     },
     take(bytes, offset) {
-      if (file === undefined) throw new Error('it is not open')
+      if (file === undefined) throw new Error('the file is not open')
       const { descriptor } = file
       return withRoom(() => writeSync(descriptor, bytes, offset))
     },
@@ -89,7 +93,7 @@ function isAt(path: string, { device, inode }: OpenFile): boolean {
 function openLog(path: string, name: string, mode: number, withRoom: (work: () => number) => number): OpenFile {
   let descriptor: number | undefined
   try {
-    // A new file needs room too.
+    // Creating the file also needs disk space.
     descriptor = withRoom(() => openSync(path, FLAGS, mode === 0 ? DEFAULT_MODE : mode))
     const found = fstatSync(descriptor, { bigint: true })
     if (!found.isFile()) throw new Error('it is not a regular file')

@@ -1,8 +1,9 @@
 /**
- * Hashing for the audit log: every string that could be a secret becomes `hmac-sha256:` and the HMAC under the device's
- * own salt, so that an operator can check a known value (`sys/audit-hash`) and nobody can read one.
+ * Hashes values for the audit log. Every string that could be a secret is replaced with `hmac-sha256:` and its HMAC
+ * under the device's salt. An operator can check a known value with `sys/audit-hash`, but no one can read a value from
+ * the log.
  *
- * Keys of objects, numbers, booleans and nulls stay in clear, as in Vault.
+ * As in Vault, object keys, numbers, booleans and nulls stay in plaintext.
  */
 import { createHmac } from 'node:crypto'
 import { setImmediate as turn } from 'node:timers/promises'
@@ -10,33 +11,36 @@ import QuickLRU from 'quick-lru'
 import { ExactNumber, type JsonObject, type JsonValue, RawJson, stringifyJson } from '../../base/json/index.ts'
 
 export interface Hasher {
-  /** `hmac-sha256:<64 hex>` of a text. */
+  /** Returns the hash of a string, as `hmac-sha256:<64 hex>`. */
   text(value: string): string
-  /** A JSON value as JSON text, its strings hashed. */
+  /** Serializes a JSON value with its strings hashed. */
   json(value: JsonValue): string
   /**
-   * Hashes what is long among the members of the documents beforehand, in slices, so that `json` has it at once and others have
-   * their turn meanwhile. `undefined` when nothing is.
+   * Hashes the large members of `documents` ahead of time, in slices that yield to the event loop, so that `json` can
+   * later return immediately. Returns `undefined` if no member is large.
    */
   prepare(...documents: readonly (JsonObject | undefined)[]): Promise<void> | undefined
 }
 
-/** Hides nothing: for a device with `log_raw`. */
+/** A hasher that leaves values in plaintext, for a device with `log_raw`. */
 export const CLEAR: Hasher = { text: (value) => value, json: stringifyJson, prepare: () => undefined }
 
-/** Short strings come again and again (times, names, ""): their hashes are kept. Counted, not weighed: each is short. */
+/**
+ * The number of hashes to cache for short strings, which repeat often (times, names, ""). The limit is a count rather
+ * than a size, because every cached string is short.
+ */
 const REMEMBERED = 4096
 const MAX_REMEMBERED_LENGTH = 64
 
-/** So many values are hashed in a millisecond or two. */
+/** The number of values from which a member counts as large. Hashing this many takes a millisecond or two. */
 const LONG = 500
-/** Characters of a document that holds about as many. */
+/** The approximate length, in characters, of a JSON document that contains `LONG` values. */
 const LONG_TEXT = 16_384
 
 export function createHasher(salt: Buffer): Hasher {
   const short = new QuickLRU<string, string>({ maxSize: REMEMBERED })
-  // Documents that come out of the engines' caches are immutable: their hashed text is kept as long as they are. So is
-  // that of what was long, which nobody changes any more.
+  // Caches hashed JSON for the lifetime of its source object. This is safe for documents from the engines' caches,
+  // which are immutable, and for large members that `prepare` hashed, which are not modified afterwards.
   const known = new WeakMap<object, string>()
 
   function text(value: string): string {
@@ -106,7 +110,7 @@ export function createHasher(salt: Buffer): Hasher {
     }
   }
 
-  /** Of many: they would drive out of the cache what comes again and again. */
+  /** Hashes a value without caching it. The many values of a large document would evict the frequently used ones. */
   function once(value: JsonValue): string {
     return typeof value === 'string' ? `"${hmac(value)}"` : json(value)
   }
@@ -118,7 +122,7 @@ function isContainer(value: JsonValue): value is JsonObject | JsonValue[] {
   return typeof value === 'object' && value !== null && !(value instanceof ExactNumber) && !(value instanceof RawJson)
 }
 
-/** `left` less the number of values; looks at no more than that many. */
+/** Returns `left` minus the number of values in `value`. Stops counting once the result reaches zero. */
 function leftOf(left: number, value: JsonValue): number {
   if (value instanceof RawJson) return value.text.length > LONG_TEXT ? 0 : left - 1
   if (!isContainer(value)) return left - 1

@@ -1,7 +1,8 @@
 /**
- * Audit: who asked for what, and what the answer was, without one secret in clear. `broker.ts` keeps the rule that
- * nothing happens unrecorded; `entry.ts` writes Vault's lines; `hash.ts` hides values; `device-settings.ts` reads what a
- * device is to be, `device.ts` makes it: a file, standard output, a socket, the system's log.
+ * The audit log records every request, its caller and its response, with no secrets in plaintext. `broker.ts` ensures
+ * that nothing happens without being logged, `entry.ts` formats lines as Vault does, and `hash.ts` hashes values.
+ * `device-settings.ts` parses a device's options, and `device.ts` creates the device (a file, standard output, a socket
+ * or syslog).
  */
 export { AuditBroker, type AuditDeviceStatus, type AuditEvent } from './broker.ts'
 export { createDevice, type DeviceSurroundings } from './device.ts'

@@ -1,29 +1,29 @@
 /**
- * Lines to a device, many per write.
+ * Writes audit lines to a device, combining many lines into one write.
  *
- * Invariant: `write` resolves only after the device has taken the line. All lines of one turn of the event loop go out
- * together, in the order they came, so a busy server pays for one write instead of sixty-four. When the device fails
- * midway, every line of that turn is rejected, also those it had taken: better an entry too many than an answer without
- * one. What it took of a line is left as a line of its own, so that it spoils no later entry.
+ * Invariant: `write` resolves only after the device has accepted the line. All lines from one event loop turn are
+ * written together, in order, so a busy server makes one write instead of dozens. If the device fails partway, every
+ * line of that turn is rejected, even those already written: an extra entry is better than a response without an entry.
+ * A partly written line is terminated with a newline, so that it does not corrupt the next entry.
  */
 export interface AuditSink {
-  /** Rejects with `AuditWriteError` when the line was not taken. */
+  /** Writes a line. Rejects with `AuditWriteError` if the device did not accept it. */
   write(line: string): Promise<void>
-  /** Opens anew what it writes to, after a rotation or an outage. @throws {AuditWriteError} when that cannot be opened. */
+  /** Reopens the output after log rotation or an outage. @throws {AuditWriteError} if it cannot be opened. */
   reopen(): void
-  /** Writes what is waiting. */
+  /** Writes any pending lines and closes the device. */
   close(): void
-  /** Of the disk that it writes to. Absent where there is none. */
+  /** Returns the space on the disk that the device writes to. Absent if it does not write to a disk. */
   disk?(): DiskRoom | undefined
 }
 
-/** In bytes. */
+/** Disk space figures, in bytes. */
 export interface DiskRoom {
-  /** What is free for a process that is not root; `undefined` when the system does not say. */
+  /** The space available to a non-root process. `undefined` if the system does not report it. */
   readonly free: number | undefined
-  /** What is to stay free. */
+  /** The space that should remain free. */
   readonly reserve: number
-  /** How much of the reserve is kept in a file of its own; `undefined` where none is. */
+  /** How much of the reserve is held in a ballast file. `undefined` if there is no ballast. */
   readonly held: number | undefined
 }
 
@@ -32,18 +32,22 @@ export class AuditWriteError extends Error {
 }
 
 export interface LineDevice {
-  /** For messages: `the audit log /var/log/audit.log`. */
+  /** The device's name in messages, such as `the audit log /var/log/audit.log`. */
   readonly name: string
   /**
-   * Called before the lines of a turn are taken, to open what is not open. What it holds then: `same` as after the last
-   * turn; otherwise it was opened just now, and its last line is `whole` or `torn`. Throws when it cannot be opened.
+   * Called before each batch to open the output if needed. Returns `same` if it is still the output of the previous
+   * batch. For a newly opened output, returns `whole` if its last line is complete and `torn` if not. Throws if it
+   * cannot be opened.
    */
   begin(): 'same' | 'whole' | 'torn'
-  /** Takes bytes from `offset` on, all or the first few, and returns how many. Throws when it takes none. */
+  /**
+   * Writes some or all of the bytes from `offset` onward, and returns how many were written. Throws if it cannot write
+   * any.
+   */
   take(bytes: Uint8Array, offset: number): number
   reopen(): void
   close(): void
-  /** As of the sink. */
+  /** See `AuditSink.disk`. */
   readonly disk?: () => DiskRoom | undefined
 }
 
@@ -65,7 +69,7 @@ export function createLineSink(device: LineDevice): AuditSink {
     waiting = []
     if (batch.length === 0) return
     try {
-      if (closed) throw new Error('it is closed')
+      if (closed) throw new Error('the device is closed')
       const held = device.begin()
       if (held !== 'same') midLine = held === 'torn'
       takeAll(Buffer.from((midLine ? '\n' : '') + batch.map(({ line }) => line).join('')))
@@ -80,7 +84,7 @@ export function createLineSink(device: LineDevice): AuditSink {
     let offset = 0
     while (offset < bytes.length) {
       const taken = device.take(bytes, offset)
-      if (taken <= 0) throw new Error('it takes no more')
+      if (taken <= 0) throw new Error('the device is not accepting more data')
       offset += taken
       midLine = bytes[offset - 1] !== NEWLINE
     }
@@ -105,9 +109,9 @@ export function createLineSink(device: LineDevice): AuditSink {
   }
 }
 
-/** None of these lines counts as taken. `name` as in `LineDevice`. */
+/** Rejects every line in `batch` with an `AuditWriteError`. `name` is the device's name in messages. */
 export function rejectAll(batch: readonly WaitingLine[], { name }: { readonly name: string }, cause: unknown): void {
-  const error = new AuditWriteError(`cannot write ${name}: ${reasonOf(cause)}`, { cause })
+  const error = new AuditWriteError(`cannot write to ${name}: ${reasonOf(cause)}`, { cause })
   for (const { reject } of batch) reject(error)
 }
 

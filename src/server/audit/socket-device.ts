@@ -1,11 +1,11 @@
 /**
- * The socket device: lines to a TCP, UDP or Unix stream socket, as Vault's.
+ * The socket audit device: sends lines to a TCP, UDP or Unix stream socket, as Vault's socket device does.
  *
- * Invariants: no delivery takes longer than the time allowed for it, so a collector that hangs makes this device fail
- * instead of holding up the server. A connection that broke since the last delivery is made once more and the lines are
- * sent again: rather an entry twice than none.
+ * Invariants: every delivery has a timeout, so a hung collector makes this device fail instead of blocking the server.
+ * If the connection broke since the last delivery, the device reconnects once and resends the lines, because a
+ * duplicate entry is better than a missing one.
  *
- * Taken means: the kernel took it. UDP tells nothing of a receiver that is not there.
+ * A line counts as delivered once the kernel accepts it. UDP cannot detect a missing receiver.
  */
 import { createSocket, type Socket as DatagramSocket } from 'node:dgram'
 import { isIPv6, type NetConnectOpts, Socket } from 'node:net'
@@ -19,11 +19,11 @@ export type SocketAddress =
 
 export interface SocketDeviceOptions {
   readonly address: SocketAddress
-  /** For connecting, and for each delivery. */
+  /** The timeout for connecting and for each delivery. */
   readonly timeoutMs: number
 }
 
-/** Not connected yet: the first line does it. */
+/** Creates a socket device. It connects on the first write. */
 export function createSocketDevice({ address, timeoutMs }: SocketDeviceOptions): AuditSink {
   const open = (): Channel =>
     address.kind === 'udp' ? datagrams(address.host, address.port) : stream(toConnect(address))
@@ -66,7 +66,7 @@ export function createSocketDevice({ address, timeoutMs }: SocketDeviceOptions):
 
 interface Channel {
   send(lines: readonly string[]): Promise<void>
-  /** Closed or failed: nothing more can be sent. */
+  /** Returns true if the channel has closed or failed, so that nothing more can be sent. */
   broken(): boolean
   destroy(): void
 }
@@ -85,9 +85,10 @@ function stream(to: NetConnectOpts): Channel {
       reject(failed)
     })
   })
-  // Heard by whoever sends; a connection that fails between two deliveries must not end the process.
+  // `send` reports this error. The empty handler prevents an unhandled rejection from crashing the process between
+  // deliveries.
   opened.catch(() => undefined)
-  // A collector says nothing worth reading, but its end of the connection must be noticed.
+  // Data from the collector is ignored, but the socket must be read to notice when the collector closes it.
   socket.on('end', () => {
     failed ??= new Error('the other end closed the connection')
   })
@@ -106,7 +107,7 @@ function stream(to: NetConnectOpts): Channel {
   }
 }
 
-/** One line a datagram. */
+/** Opens a UDP channel that sends each line as one datagram. */
 function datagrams(host: string, port: number): Channel {
   let failed: Error | undefined
   const socket: DatagramSocket = createSocket(isIPv6(host) ? 'udp6' : 'udp4')
@@ -136,7 +137,7 @@ function datagrams(host: string, port: number): Channel {
   }
 }
 
-/** What comes together may be several lines: the two of a request. */
+/** Splits strings into single lines. One string may contain both the request line and the response line. */
 function eachLine(texts: readonly string[]): string[] {
   return texts.join('').split(/(?<=\n)/)
 }
@@ -144,7 +145,7 @@ function eachLine(texts: readonly string[]): string[] {
 async function within(timeoutMs: number, work: Promise<void>): Promise<void> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`it took longer than ${timeoutMs} ms`)), timeoutMs)
+    timer = setTimeout(() => reject(new Error(`timed out after ${timeoutMs} ms`)), timeoutMs)
   })
   try {
     await Promise.race([work, late])

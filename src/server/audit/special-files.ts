@@ -1,8 +1,8 @@
-/** The two names that `file_path` takes instead of a file: the server's standard output, and nowhere. */
+/** The devices for the two special values of `file_path`: `stdout` and `discard`. */
 import { createBatchSink } from './batch-sink.ts'
 import type { AuditSink } from './line-sink.ts'
 
-/** Resolves once the text is handed over; rejects when nobody takes it. */
+/** Writes a string. Resolves once it has been written, and rejects if the write fails. */
 export type WriteText = (text: string) => Promise<void>
 
 export function createStdoutDevice(write: WriteText): AuditSink {
@@ -14,7 +14,7 @@ export function createStdoutDevice(write: WriteText): AuditSink {
   })
 }
 
-/** Takes everything and keeps nothing: for measuring, and for a server that is to run with no log on purpose. */
+/** Creates a device that discards every line, for benchmarks and for servers that deliberately run without a log. */
 export function createDiscardDevice(): AuditSink {
   return { write: () => Promise.resolve(), reopen: () => undefined, close: () => undefined }
 }

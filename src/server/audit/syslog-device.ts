@@ -1,11 +1,11 @@
 /**
- * The syslog device: lines to the system's own log, priority `info`.
+ * The syslog audit device: sends lines to the system log with priority `info`.
  *
- * Node has no Unix datagram sockets, and `/dev/log` is one on nearly every system; so `logger` of util-linux, which every
- * system with a syslog has, carries the lines: one process a delivery, lines on its standard input.
+ * `/dev/log` is a Unix datagram socket on nearly every system, and Node does not support those. Each delivery therefore
+ * runs `logger` from util-linux, which is present wherever syslog is, and passes the lines on its standard input.
  *
- * Invariant: a delivery counts only when `logger` ended well and said nothing. It tells of a line that was too long or a
- * log that went away on its error output alone, with status 0.
+ * Invariant: a delivery succeeds only if `logger` exits with status 0 and writes nothing to stderr. When a line is too
+ * long or the log is unavailable, `logger` reports it only on stderr and still exits with status 0.
  */
 import { createBatchSink } from './batch-sink.ts'
 import type { AuditSink } from './line-sink.ts'
@@ -38,13 +38,15 @@ export type SyslogFacility = (typeof SYSLOG_FACILITIES)[number]
 
 export interface SyslogDeviceOptions {
   readonly facility: SyslogFacility
-  /** The name that entries stand under. */
+  /** The syslog tag of the entries. */
   readonly tag: string
-  /** The socket of the system's log. Default: where `logger` looks, `/dev/log`. */
+  /** The syslog socket. Defaults to `/dev/log`, which is the default of `logger`. */
   readonly socket?: string
 }
 
-/** Longer than any entry that a datagram socket takes: what is too long is refused, never cut. */
+/**
+ * Larger than any message that a datagram socket accepts, so that an oversized entry is rejected rather than truncated.
+ */
 const MAX_LINE_LENGTH = 1 << 20
 const TIMEOUT_MS = 5000
 
@@ -58,7 +60,7 @@ export function createSyslogDevice({ facility, tag, socket }: SyslogDeviceOption
     ...(socket === undefined ? [] : [`--socket=${socket}`]),
   ]
   return createBatchSink({
-    name: `the system log as ${tag}`,
+    name: `the system log (tag ${tag})`,
     send: (lines) => runLogger(parameters, lines.join('')),
     reopen: () => undefined,
     close: () => undefined,
@@ -75,7 +77,7 @@ async function runLogger(parameters: readonly string[], input: string): Promise<
     timeoutMs: TIMEOUT_MS,
   })
   if (result.startError !== undefined) throw result.startError
-  if (result.signal !== null) throw new Error(`logger was ended by ${result.signal} after at most ${TIMEOUT_MS} ms`)
+  if (result.signal !== null) throw new Error(`logger was killed by ${result.signal} (its timeout is ${TIMEOUT_MS} ms)`)
   const [reason = ''] = result.stderr.trim().split('\n')
   if (reason !== '') throw new Error(reason)
   if (result.failure !== undefined) throw new Error(`logger ${result.failure}`)

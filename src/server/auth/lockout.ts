@@ -1,11 +1,12 @@
 /**
- * User lockout: who fails to log in too often is refused for a while, with the right credentials too.
+ * User lockout: after too many failed logins, a user is rejected for a while, even with the correct credentials.
  *
- * Invariant: counted is the name as the auth method spells it (S2), below the accessor of its mount. Logins at the same
- * time share the count: once it is full, what has not been answered yet is refused (`core/login.ts`).
+ * Invariant: failures are counted per mount accessor and per name, as normalized by the auth method (S2). Concurrent
+ * logins share the counter. Once it reaches the threshold, logins still in progress are rejected too (`core/login.ts`).
  *
- * In memory: sealing forgets it. Bounded: beyond 100,000 names those that failed longest ago are forgotten, which
- * takes longer to bring about than a lock lasts, as each failure of an unknown user costs a password hash.
+ * The counters are in memory only, so sealing resets them. Above 100,000 names, those with the oldest failures are
+ * evicted. Forcing an eviction takes longer than a lockout lasts, because each failed login for an unknown user costs a
+ * password hash.
  */
 import { LRUCache } from 'lru-cache'
 import type { LoginName } from '../logical/index.ts'
@@ -14,34 +15,34 @@ import type { UserLockoutConfig } from '../logical/user-lockout.ts'
 interface Failures {
   readonly of: LoginName
   readonly count: number
-  /** Of the last one; unix milliseconds. */
+  /** Time of the last failure, in Unix milliseconds. */
   readonly last: number
 }
 
 const NAMES = 100_000
 
 export class Lockout {
-  /** Bounded by size, each counting one: with `max` the room for all of them would be made at every start. */
+  /** Uses `maxSize` with a size of 1 per entry, because `max` would preallocate every slot at startup. */
   readonly #failures = new LRUCache<string, Failures>({ maxSize: NAMES, sizeCalculation: () => 1 })
 
-  /** `now` in unix milliseconds, here and below. */
+  /** In all methods of this class, `now` is in Unix milliseconds. */
   isLocked(of: LoginName, config: UserLockoutConfig, now: number): boolean {
     return locks(this.#failures.get(keyOf(of)), config, now)
   }
 
   failed(of: LoginName, config: UserLockoutConfig, now: number): void {
     const before = this.#failures.get(keyOf(of))
-    // A failure while locked changes nothing: else guessing on would lock a user for ever.
+    // Failures during a lockout are ignored. Otherwise continued guessing would lock a user out forever.
     if (config.disabled || locks(before, config, now)) return
     this.#failures.set(keyOf(of), { of, count: countAfter(before, config, now), last: now })
   }
 
-  /** Also what an administrator does to unlock. */
+  /** Resets the failure count. This is also how an administrator unlocks a user. */
   clear(of: LoginName): void {
     this.#failures.delete(keyOf(of))
   }
 
-  /** Locked names; `configOf` gives `undefined` for a mount that is gone. Sorted. */
+  /** Returns the locked-out names, sorted. `configOf` returns `undefined` for a mount that no longer exists. */
   locked(configOf: (accessor: string) => UserLockoutConfig | undefined, now: number): LoginName[] {
     const found: LoginName[] = []
     for (const failures of this.#failures.values()) {
@@ -59,7 +60,7 @@ function locks(failures: Failures | undefined, config: UserLockoutConfig, now: n
 
 function countAfter(before: Failures | undefined, config: UserLockoutConfig, now: number): number {
   const { threshold, counterReset } = config
-  // A full count that does not lock any more has been served.
+  // A count at the threshold here means that the lockout has expired, so counting restarts.
   if (before === undefined || before.count >= threshold || now - before.last >= counterReset * 1000) return 1
   return before.count + 1
 }

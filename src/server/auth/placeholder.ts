@@ -1,8 +1,8 @@
 /**
- * Auth methods of Vault that this server cannot log in with. They can be enabled, listed and tuned, so that what
- * manages mounts (hvac, Terraform) works; every path below them says plainly that there is nothing behind it.
+ * Placeholders for Vault auth methods that this server does not implement. They can be enabled, listed and tuned, so
+ * tools that manage mounts (hvac, Terraform) work. Every path under them returns an error that explains this.
  *
- * Nothing is open: without a token the answer is that of any path. No grant ever comes from here.
+ * All paths require a token, as elsewhere. A placeholder never approves a login.
  */
 import { type Backend, LogicalError } from '../logical/index.ts'
 
@@ -24,23 +24,23 @@ const METHODS: ReadonlySet<string> = new Set([
   'radius',
 ])
 
-/** `undefined` for a type that Vault does not have either. */
+/** Creates a placeholder backend. Returns `undefined` if `type` is not a Vault auth method either. */
 export function createPlaceholder(type: string): Backend | undefined {
   if (!METHODS.has(type)) return undefined
   const handle = (): never => {
     throw new LogicalError(
       'unsupported-path',
-      `the auth method ${type} can be enabled on this server and not used: log in with one of the methods that docs/server-api.md names`,
+      `this server does not support logging in with the ${type} auth method: use one of the methods listed in docs/server-api.md`,
       'bare',
     )
   }
   return {
     type,
-    about: `The auth method ${type}, which can be enabled, tuned and listed on this server, and not used: no path below it does anything.`,
+    about: `Placeholder for the ${type} auth method. It can be enabled, tuned and listed, but none of its paths are implemented on this server.`,
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists: () => undefined,
-    // Any path has help, which says the same; none has an operation.
+    // A catch-all route, so that every path returns the same help text. It supports no operations.
     handle: Object.assign(handle, { routes: [{ pattern: /(?<path>.*)/, operations: {} }] }),
   }
 }

@@ -1,4 +1,4 @@
-/** The `tidy` endpoint of an auth method: one run at a time, with Vault's answers. */
+/** The `tidy` endpoint of an auth method. Allows one run at a time and returns Vault's responses. */
 import type { LogicalResponse } from '../logical/index.ts'
 
 export function tidyHandler(work: () => Promise<unknown>): () => Promise<LogicalResponse> {

@@ -1,12 +1,12 @@
 /**
- * The barrier: all that is stored below it is encrypted, values and names, and every byte that comes back was written
- * by it, at that place.
+ * The encryption barrier. It encrypts all stored values and paths, and verifies on read that each value was written by
+ * the barrier at that path.
  *
- * Invariant: an entry that is not what was written is an error, never "absent" and never other data (S46). Not
- * detectable here: one entry rolled back to an older value of the same place, or deleted; whoever must notice that keeps
- * a revision in a second entry, as KV does. Nor the rollback of the whole store.
+ * Invariant: an altered entry causes an error. It is never treated as absent or returned as other data (S46). The
+ * barrier cannot detect that an entry was deleted or rolled back to an older value of the same path. Code that must
+ * detect this stores a revision in a second entry, as KV does. A rollback of the whole store is not detectable either.
  *
- * Sealed, it holds no key and no clear value (S45).
+ * While sealed, the barrier has no keys or plaintext values in memory (S45).
  */
 import type { Storage, Write } from '../storage/index.ts'
 import { keyCopy } from './key-bytes.ts'
@@ -17,52 +17,55 @@ import { createView } from './view.ts'
 export interface Barrier {
   readonly sealed: boolean
   /**
-   * Reads the keyring with the root key, of which it takes a copy. No effect when it is unsealed already.
+   * Decrypts the keyring with the root key and keeps a copy of that key. Does nothing if already unsealed.
    * @throws {BarrierError} `barrier-wrong-key`, `barrier-corrupt`
    */
   unseal(rootKey: Buffer): void
   /**
-   * Resolves when `encrypt` can be called: an unsealed barrier first stores how often it may use its key. Resolves as
-   * well when that cannot be stored: reading works then, and whoever writes is told why.
+   * Resolves when `encrypt` can be called. After unsealing, the barrier must first store a reservation of key uses.
+   * Also resolves if storing fails: reads then still work, and writes fail with the cause.
    */
   ready(): Promise<void>
   /** Overwrites the keys and drops all caches. */
   seal(): void
-  /** The entries below a prefix (empty, or ending in `/`) as a storage. Its `close` does nothing. */
+  /** Returns a `Storage` for the entries under `prefix`, which must be empty or end in `/`. Its `close` is a no-op. */
   view(prefix: string): Storage
-  /** A new key for what is written from now on. The old ones stay for reading. */
+  /** Installs a new key for future writes. Old keys remain available for reading. */
   rotate(): Promise<void>
-  /** A new key, if this one has served as long or as often as `rotation` says. */
+  /** Rotates the active key if it has reached the age or usage limit in `rotation`. */
   rotateIfDue(): Promise<void>
   readonly rotation: Rotation
-  /** Stored with the keyring. */
+  /** Updates the automatic rotation settings, which are stored in the keyring. */
   setRotation(rotation: Rotation): Promise<void>
   readonly activeKey: ActiveKey
   /**
-   * The keyring under a new root key, of which it takes a copy; `alongside` is written in the same commit, as it is.
-   * From then on the old root key opens nothing.
+   * Re-encrypts the keyring with a new root key and keeps a copy of that key. The `alongside` writes go into the same
+   * commit unchanged. The old root key then no longer works.
    */
   changeRootKey(rootKey: Buffer, alongside: readonly Write[]): Promise<void>
-  /** For what is not stored here (batch tokens). The result opens with the same context only. */
+  /** Encrypts data that is not stored in the barrier (batch tokens). Decryption needs the same context. */
   encrypt(context: string, plain: Uint8Array): Buffer
-  /** `undefined` when the bytes are not from here, not of this context, or altered. */
+  /** Returns `undefined` if the bytes were altered, or were encrypted by another barrier or for another context. */
   decrypt(context: string, bytes: Uint8Array): Buffer | undefined
-  /** For what leaves with the whole store and may come back with it: the result opens under the same root key and context only. */
+  /**
+   * Encrypts data that is exported and restored together with the whole store. Decryption needs the same root key and
+   * context.
+   */
   encryptUnderRoot(context: string, plain: Uint8Array): Buffer
-  /** `undefined` when the bytes were made under another root key, for another context, or altered. */
+  /** Returns `undefined` if the bytes were altered, or were encrypted with another root key or for another context. */
   decryptUnderRoot(context: string, bytes: Uint8Array): Buffer | undefined
-  /** Stores a new keyring under a root key. Stays sealed. */
+  /** Stores a new keyring encrypted with `rootKey`. The barrier stays sealed. */
   createKeyring(rootKey: Buffer): Promise<void>
 }
 
 export interface BarrierOptions {
   readonly lower: Storage
   readonly random: (bytes: number) => Buffer
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
-  /** After how many encryptions a key is replaced, whatever `rotation` says. Default 3,865,470,566, Vault's. */
+  /** Hard limit on encryptions per key, regardless of `rotation`. Default: 3,865,470,566, as in Vault. */
   readonly mostEncryptions?: number
-  /** Encryptions reserved in one write of the keyring. Default 65,536. */
+  /** Number of encryptions to reserve per keyring write. Default: 65,536. */
   readonly reserveAtOnce?: number
 }
 
@@ -111,7 +114,7 @@ export function createBarrier(options: BarrierOptions): Barrier {
       return unsealed().activeKey
     },
     changeRootKey: async (rootKey, alongside) => unsealed().changeRootKey(rootKey, alongside),
-    // No path holds a NUL, so nothing encrypted here can be put into the store, or the other way round.
+    // Paths never contain NUL, so the prefix prevents these ciphertexts from being swapped with stored entries.
     encrypt: (context, plain) => unsealed().encrypt(`\0${context}`, plain),
     decrypt: (context, bytes) => unsealed().decrypt(`\0${context}`, bytes),
     encryptUnderRoot: (context, plain) => unsealed().encryptUnderRoot(`\0${context}`, plain),

@@ -1,10 +1,11 @@
 /**
- * AES-256-GCM over what is stored, in Vault's layout:
+ * AES-256-GCM encryption of stored data, in Vault's layout:
  *
  *     | term, 4, big-endian | 2 | nonce, 12 | ciphertext | tag, 16 |
  *
- * The 2 is the version of the layout: the place of the entry is authenticated with it, so bytes that were moved to
- * another place do not open. The term is not: another term is another key, and does not open them either.
+ * The 2 is the layout version. In this version the entry's path is authenticated, so ciphertext moved to another path
+ * fails to decrypt. The term is not authenticated, but a different term selects a different key, so decryption fails
+ * too.
  */
 import { createCipheriv, createDecipheriv } from 'node:crypto'
 
@@ -19,9 +20,9 @@ const OPTIONS = { authTagLength: TAG_BYTES }
 export interface SealedParts {
   readonly term: number
   readonly key: Buffer
-  /** Twelve bytes that this key has never been used with. */
+  /** Twelve bytes that have never been used with this key. */
   readonly nonce: Uint8Array
-  /** Where the bytes belong: they open with the same context only. */
+  /** Associated data: decryption needs the same value. */
   readonly context: string
 }
 
@@ -38,13 +39,13 @@ export function encryptSealed(plain: Uint8Array, { term, key, nonce, context }: 
   return sealed
 }
 
-/** The term of the key that opens these bytes; `undefined` when they are not of this layout. */
+/** Returns the term of the key that encrypted `sealed`, or `undefined` if the bytes are not in this layout. */
 export function termOf(sealed: Uint8Array): number | undefined {
   if (sealed.length < HEADER_BYTES + TAG_BYTES || sealed[NONCE_AT - 1] !== VERSION) return undefined
   return new DataView(sealed.buffer, sealed.byteOffset).getUint32(0)
 }
 
-/** `undefined` when a bit of them, the key, or the context is not the one they were made with. */
+/** Returns the plaintext, or `undefined` if the ciphertext was altered or the key or context is wrong. */
 export function decryptSealed(sealed: Uint8Array, key: Buffer, context: string): Buffer | undefined {
   if (termOf(sealed) === undefined) return undefined
   const end = sealed.length - TAG_BYTES
@@ -56,13 +57,13 @@ export function decryptSealed(sealed: Uint8Array, key: Buffer, context: string):
     decipher.final()
     return plain
   } catch {
-    // Never handed out: it did not authenticate.
+    // Authentication failed, so wipe the plaintext instead of returning it.
     plain.fill(0)
     return undefined
   }
 }
 
-/** Random nonces, drawn from the generator in one piece and handed out once each. */
+/** Generates random nonces in bulk and returns each one only once. */
 export class NoncePool {
   readonly #random: (bytes: number) => Buffer
   #pool: Buffer = Buffer.alloc(0)

@@ -1,13 +1,13 @@
 /**
- * Decrypted entries that were read or written last.
+ * Cache of recently read or written entries, in plaintext.
  *
- * Invariant: what is in here is what the storage below shows. While a batch is being written, its paths are not in here
- * and do not come in: readers of any of them go to the storage below, which shows a batch whole or not at all. So no
- * reader ever sees one entry of a batch before it and another one after it.
+ * Invariant: the cache always matches the underlying storage. While a batch is being written, its paths are evicted and
+ * cannot be cached. Reads of those paths go to the underlying storage, which applies batches atomically, so a partly
+ * applied batch is never visible.
  */
 import { LRUCache } from 'lru-cache'
 
-/** In estimated bytes. Engines keep what they have parsed; this spares the decryption of what they have not. */
+/** Cache size in estimated bytes. Engines cache what they have parsed, and this cache saves decrypting the rest. */
 const CACHE_BYTES = 16 * 1024 * 1024
 const MAX_BYTES = 1024 * 1024
 const ENTRY_BYTES = 250
@@ -24,7 +24,7 @@ export class Entries {
     return this.#cache.get(path)
   }
 
-  /** What was just read from the storage below. */
+  /** Caches a value that was just read from the underlying storage, unless a write to its path is in progress. */
   read(path: string, plain: Uint8Array): void {
     if (!this.#changing.has(path)) this.#cache.set(path, plain)
   }
@@ -38,7 +38,9 @@ export class Entries {
     }
   }
 
-  /** `written`: the storage below shows the batch now. Else it has failed, and shows what was there before. */
+  /**
+   * Finishes a batch. `written` is true if the batch was committed, and false if it failed and storage is unchanged.
+   */
   end(batch: readonly Changed[], written: boolean): void {
     for (const { path, plain } of batch) {
       const change = this.#changing.get(path)
@@ -47,7 +49,7 @@ export class Entries {
         continue
       }
       this.#changing.delete(path)
-      // Of two batches that wrote it at the same time, the storage below knows which came last.
+      // If two batches wrote this path concurrently, only the underlying storage knows which won, so do not cache it.
       if (written && plain !== undefined && change?.contended === false) this.#cache.set(path, plain)
     }
   }
@@ -57,15 +59,15 @@ export class Entries {
   }
 }
 
-/** A path in a batch; `plain` is `undefined` where it is deleted. */
+/** One write in a batch. `plain` is `undefined` for a delete. */
 export interface Changed {
   readonly path: string
   readonly plain: Uint8Array | undefined
 }
 
 interface Change {
-  /** Batches under way that hold the path. */
+  /** Number of in-progress batches that include the path. */
   readonly batches: number
-  /** Whether there was ever more than one since the first began. */
+  /** True if batches for this path have overlapped since the first one began. */
   readonly contended: boolean
 }

@@ -1,26 +1,24 @@
-/**
- * What the barrier refuses. Texts name paths, never values or keys.
- */
+/** Barrier errors. Messages may include paths, but never values or keys. */
 import { CodedError } from '../../base/findings/coded-error.ts'
 export type BarrierErrorCode =
-  /** There are no keys in memory: unseal first. */
+  /** The barrier is sealed, so no keys are in memory. */
   | 'barrier-sealed'
-  /** The keyring does not open with this root key. */
+  /** The keyring cannot be decrypted with this root key. */
   | 'barrier-wrong-key'
-  /** What is stored is not what the barrier wrote there. */
+  /** The stored data is not what the barrier wrote at that path. */
   | 'barrier-corrupt'
-  /** The keyring was written by a later Plenum. */
+  /** The keyring was written by a newer version of Plenum. */
   | 'barrier-version'
   /** The active key has no encryptions left, and no new term could be stored. */
   | 'barrier-exhausted'
 
 export class BarrierError extends CodedError<BarrierErrorCode> {}
 
-/** A stored entry that cannot be trusted. `why` says what is wrong with it. */
+/** Builds the error for a corrupt stored entry. `why` describes the problem. */
 export function corrupt(path: string, why: string): BarrierError {
   const what = `the stored entry ${JSON.stringify(path)} ${why}`
   return new BarrierError(
     'barrier-corrupt',
-    `${what}: it was altered, moved or damaged; restore the store from a backup`,
+    `${what} (it was altered, moved or damaged): restore the store from a backup`,
   )
 }

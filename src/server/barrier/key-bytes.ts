@@ -1,7 +1,7 @@
 /**
- * Room for key bytes that overwriting really empties (S45): outside of JavaScript's heap. A small typed array lies in the
- * heap, which moves it and leaves a copy behind, and which native code copies again to use it. Nor from Node's pool of
- * small Buffers, which is shared with everything else.
+ * Allocates memory for a key outside the JavaScript heap, so that overwriting it really erases the key (S45). Small
+ * typed arrays live on the heap, where the garbage collector moves them and leaves copies behind, and native code
+ * copies them again. Node's pool of small Buffers is avoided too, because it is shared with all other code.
  */
 export function keySpace(bytes: number): Buffer {
   return Buffer.from(new ArrayBuffer(bytes))

@@ -1,17 +1,18 @@
 /**
- * The keyring: every key that entries were ever encrypted with, and the two that hide names. Pure, but for `wipe`.
+ * The keyring: every key that has ever encrypted entries, plus the two keys that encrypt path names. Pure, except for
+ * `wipe`.
  *
- * Stored at `core/keyring` under the root key. In clear, all numbers big-endian:
+ * Stored at `core/keyring`, encrypted with the root key. The plaintext layout, with all numbers big-endian:
  *
  *     | 2 | name MAC key, 32 | name key, 32 | rotation: enabled, 1 | operations, 8 | interval, 8 |
  *         | count, 2 | count x ( term, 4 | installed, 8 | reserved, 8 | key, 32 ) |
  *
- * The 2 is the version of the format; 1 had no rotation settings, is still read, and becomes 2 when it is next stored.
- * Terms ascend, the last one encrypts, the others are kept for reading. `installed` and `interval` are in milliseconds.
- * `reserved` is how many encryptions with the key may have happened: it is stored before they do, in blocks, so a crash
- * can only make it too large.
+ * The 2 is the format version. Version 1, which has no rotation settings, is still readable and is upgraded on the next
+ * write. Terms are in ascending order. The last term encrypts, and the others are used only to decrypt. `installed` and
+ * `interval` are in milliseconds. `reserved` is an upper bound on the number of encryptions with the key. It is stored
+ * in blocks before the encryptions happen, so a crash can only make it too large.
  *
- * Key bytes are in Buffers and never in text, so that `wipe` reaches them (S45).
+ * Keys are held in Buffers, never in strings, so that `wipe` can erase them (S45).
  */
 import { keyCopy } from './key-bytes.ts'
 
@@ -22,13 +23,13 @@ export interface TermKey {
   readonly key: Buffer
 }
 
-/** When a key is replaced unasked (`sys/rotate/config`). */
+/** Automatic key rotation settings (`sys/rotate/config`). */
 export interface Rotation {
-  /** Off: only what random nonces allow limits a key. */
+  /** If false, a key is replaced only when it reaches the safe limit for random nonces. */
   readonly enabled: boolean
-  /** Encryptions of one key. */
+  /** Maximum number of encryptions per key. */
   readonly maxOperations: number
-  /** Milliseconds; 0 for no limit. */
+  /** Maximum key age in milliseconds. 0 means no limit. */
   readonly interval: number
 }
 
@@ -36,7 +37,7 @@ export interface Keyring {
   readonly rotation: Rotation
   readonly nameMacKey: Buffer
   readonly nameKey: Buffer
-  /** Ascending, at least one. */
+  /** The keys in ascending term order. Never empty. */
   readonly terms: readonly [TermKey, ...TermKey[]]
 }
 
@@ -46,10 +47,7 @@ const KEY_BYTES = 32
 const ROTATION_AT = 1 + 2 * KEY_BYTES
 const ROTATION_BYTES = 1 + 8 + 8
 const TERM_BYTES = 4 + 8 + 8 + KEY_BYTES
-/**
- * What a key may be used for with random nonces, with room to spare below 2^32, from where on two nonces may be the
- * same.
- */
+/** Maximum number of encryptions per key. It is safely below 2^32, beyond which random nonces risk colliding. */
 export const MAX_ENCRYPTIONS = 3_865_470_566
 
 const ROTATION: Rotation = { enabled: true, maxOperations: MAX_ENCRYPTIONS, interval: 0 }
@@ -67,13 +65,13 @@ export function activeTerm({ terms }: Keyring): TermKey {
   return terms.at(-1) ?? terms[0]
 }
 
-/** A new key for what is encrypted from now on. */
+/** Returns a keyring with `key` added as the new active key. */
 export function withNewTerm(keyring: Keyring, key: Buffer, reserved: number, now: number): Keyring {
   const { term } = activeTerm(keyring)
   return { ...keyring, terms: [...keyring.terms, { term: term + 1, installed: now, reserved, key }] }
 }
 
-/** The same keys, with more encryptions reserved for the active one. */
+/** Returns a keyring with the same keys and a larger reservation for the active key. */
 export function withReserved(keyring: Keyring, reserved: number): Keyring {
   const [first, ...rest] = keyring.terms
   const last = rest.pop()
@@ -81,19 +79,19 @@ export function withReserved(keyring: Keyring, reserved: number): Keyring {
   return { ...keyring, terms: [first, ...rest, { ...last, reserved }] }
 }
 
-/** How often the active key may encrypt. */
+/** Returns the maximum number of encryptions for the active key. */
 export function limitOf({ enabled, maxOperations }: Rotation, mostEncryptions: number): number {
   return enabled ? Math.min(maxOperations, mostEncryptions) : mostEncryptions
 }
 
-/** Whether the active key has served long or often enough. */
+/** Checks whether the active key has reached its age or usage limit. */
 export function isRotationDue({ rotation, terms }: Keyring, used: number, now: number): boolean {
   const { installed } = terms.at(-1) ?? terms[0]
   const { enabled, maxOperations, interval } = rotation
   return enabled && (used >= maxOperations || (interval > 0 && now - installed >= interval))
 }
 
-/** The caller overwrites the bytes when they are encrypted. */
+/** Serializes the keyring. The caller must wipe the result after encrypting it. */
 export function encodeKeyring({ nameMacKey, nameKey, rotation, terms }: Keyring): Buffer {
   const countAt = ROTATION_AT + ROTATION_BYTES
   const bytes = Buffer.alloc(countAt + 2 + terms.length * TERM_BYTES)
@@ -114,12 +112,15 @@ export function encodeKeyring({ nameMacKey, nameKey, rotation, terms }: Keyring)
   return bytes
 }
 
-/** Whether a later Plenum wrote it. */
+/** Checks whether the keyring was written by a newer version of Plenum. */
 export function isNewerKeyring(bytes: Buffer): boolean {
   return (bytes[0] ?? 0) > FORMAT
 }
 
-/** Copies every key, so that the caller can overwrite `bytes`. `undefined` when they are no keyring that is known here. */
+/**
+ * Parses a keyring, copying every key so that the caller can wipe `bytes`. Returns `undefined` if the format is not
+ * recognized.
+ */
 export function decodeKeyring(bytes: Buffer): Keyring | undefined {
   const format = bytes[0]
   if (format !== FORMAT && format !== WITHOUT_ROTATION) return undefined

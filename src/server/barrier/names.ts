@@ -1,17 +1,16 @@
 /**
- * Names on disk: every segment of a path is encrypted, so that the store shows how many entries there are and not what
- * they are called.
+ * Encrypts every path segment, so that the store reveals how many entries exist but not their names.
  *
  *     sys/policy/admin   ->   entries/<sys>/<policy>/<admin>
  *
  *     <segment>  =  base64url( IV, 16 | AES-256-CTR(name key, IV, segment) )
- *     IV         =  the first 16 bytes of HMAC-SHA-256(name MAC key, path up to and with the segment)
+ *     IV         =  the first 16 bytes of HMAC-SHA-256(name MAC key, path up to and including the segment)
  *
- * The same path always gives the same key (it must be found again), and the same name below another folder gives
- * another one. Reading a name back checks it against its place: one that was altered or moved is an error.
+ * Encryption is deterministic, so a path can be looked up again. The same name in a different folder encrypts
+ * differently. Decryption verifies a name against its folder, so an altered or moved name causes an error.
  *
- * Visible on disk: the number of entries in a folder, the length of each name, and how deep it lies. A name that was
- * deleted goes unnoticed, as does an entry.
+ * Visible on disk: the number of entries in a folder, and the length and depth of each name. Deleted names and entries
+ * cannot be detected.
  */
 import { type Cipher, createCipheriv, createHmac, timingSafeEqual } from 'node:crypto'
 import QuickLRU from 'quick-lru'
@@ -21,20 +20,20 @@ import type { Keyring } from './keyring.ts'
 const ROOT = 'entries'
 const IV_BYTES = 16
 /**
- * Names that were used last, in each direction: the cache keeps between this many and twice as many. One in exact order of
- * use and by weight took a sixth of the server's time where many entries are each used once.
+ * Size of each name cache, which holds between this many and twice as many recent names. An exact, size-weighted LRU
+ * cache took a sixth of the server's time when many entries were each used once.
  */
 const REMEMBERED = 8192
-/** Of a path, in characters: longer ones are rare, and are encrypted again each time. */
+/** Maximum length of a cached path, in characters. Longer paths are rare and are encrypted on every use. */
 const MAX_REMEMBERED_LENGTH = 256
 
 export class Names {
   readonly #macKey: Buffer
-  /** One cipher for all names, block by block: making one for each name takes longer than encrypting it. */
+  /** One block cipher shared by all names, because creating a cipher takes longer than encrypting a name. */
   readonly #blocks: Cipher
-  /** Clear path to stored key, neither with a slash at its end. */
+  /** Maps plaintext paths to storage keys. Neither has a trailing slash. */
   readonly #stored = newCache()
-  /** Stored key to the last segment of the clear path; for listing. */
+  /** Maps storage keys to the last segment of the plaintext path. Used for listing. */
   readonly #clear = newCache()
 
   constructor({ nameMacKey, nameKey }: Keyring) {
@@ -42,7 +41,7 @@ export class Names {
     this.#blocks = createCipheriv('aes-256-ecb', nameKey, null).setAutoPadding(false)
   }
 
-  /** Where the entry at a clear path lies. */
+  /** Returns the storage key for a plaintext path. */
   storedKey(path: string): string {
     const known = this.#stored.get(path)
     if (known !== undefined) return known
@@ -54,21 +53,23 @@ export class Names {
     return stored
   }
 
-  /** Where the entries below a clear prefix lie. */
+  /** Returns the storage prefix for a plaintext prefix. */
   storedPrefix(prefix: string): string {
     return prefix === '' ? `${ROOT}/` : `${this.storedKey(prefix.slice(0, -1))}/`
   }
 
   /**
-   * Names of a list, `before` of which were given already. Those of a long list are not remembered beyond what the cache
-   * surely keeps: they would drive out everything else.
-   * @throws {BarrierError} `barrier-corrupt` when one does not belong below this prefix.
+   * Decrypts one page of a listing. `before` is the number of names on earlier pages. Only the first `REMEMBERED` names
+   * are cached, so that a long listing does not evict everything else.
+   * @throws {BarrierError} `barrier-corrupt` if a name does not belong under this prefix.
    */
   clearNames(prefix: string, storedPrefix: string, names: readonly string[], before: number): string[] {
     return names.map((name, index) => this.#clearName(prefix, storedPrefix, name, before + index < REMEMBERED))
   }
 
-  /** The last use: the cipher overwrites its copy of the key when it ends. */
+  /**
+   * Clears the caches and finalizes the cipher, which erases its copy of the key. The object is unusable afterwards.
+   */
   wipe(): void {
     this.#blocks.final()
     this.#stored.clear()
@@ -93,13 +94,14 @@ export class Names {
     const bytes = Buffer.from(segment, 'base64url')
     const iv = bytes.subarray(0, IV_BYTES)
     if (bytes.length <= IV_BYTES || bytes.toString('base64url') !== segment)
-      throw corrupt(prefix, 'holds a name that is none')
+      throw corrupt(prefix, 'contains a malformed encrypted name')
     const name = this.#mask(bytes.subarray(IV_BYTES), iv).toString('utf8')
-    if (!timingSafeEqual(iv, this.#iv(prefix + name))) throw corrupt(prefix, 'holds a name that does not belong there')
+    if (!timingSafeEqual(iv, this.#iv(prefix + name)))
+      throw corrupt(prefix, 'contains an encrypted name that failed its integrity check')
     return name
   }
 
-  /** Counter mode: the block cipher over IV, IV + 1, ..., combined with the bytes. Its own inverse. */
+  /** Applies counter mode: XORs `bytes` with the encryption of IV, IV + 1, and so on. Also used to decrypt. */
   #mask(bytes: Buffer, iv: Buffer): Buffer {
     const counters = Buffer.alloc(Math.ceil(bytes.length / IV_BYTES) * IV_BYTES)
     for (let at = 0; at < counters.length; at += IV_BYTES) {
@@ -117,7 +119,7 @@ export class Names {
   }
 }
 
-/** Big-endian, as the counter of AES-CTR is. */
+/** Adds `value` to a big-endian counter block, as AES-CTR does. */
 function addTo(block: Buffer, value: number): void {
   let carry = value
   for (let at = block.length - 1; at >= 0 && carry > 0; at -= 1) {

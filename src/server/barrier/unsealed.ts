@@ -1,11 +1,12 @@
 /**
- * What exists while the barrier is unsealed: keys, and what was made with them.
+ * The state of an unsealed barrier: the keys and the data derived from them.
  *
- * Invariant: no key encrypts more often than its reservation in the stored keyring says, and none is reserved beyond
- * what random nonces allow; when a reservation cannot be stored, encryption stops (`barrier-exhausted`, or the reason)
- * and reading goes on. A term that would be reserved beyond its limit is followed by a new one, unasked.
+ * Invariant: a key never encrypts more often than its reservation in the stored keyring allows, and a reservation never
+ * exceeds the safe limit for random nonces. If a reservation cannot be stored, encryption fails (with
+ * `barrier-exhausted` or the underlying error), but reads continue. A key whose reservation would exceed its limit is
+ * rotated automatically.
  *
- * It opens with nothing reserved: what the last holder had left of its block counts as used.
+ * Nothing is reserved right after unsealing: the remainder of the previous block counts as used.
  */
 import type { Storage, Write } from '../storage/index.ts'
 import { decryptSealed, encryptSealed, NoncePool, termOf } from './cipher.ts'
@@ -29,25 +30,25 @@ import {
 import { Names } from './names.ts'
 
 export const KEYRING_KEY = 'core/keyring'
-/** What the root key encrypts lies outside the terms of the keyring. */
+/** The term for data encrypted with the root key. Keyring terms start at 1. */
 const KEYRING_TERM = 0
 
 export interface UnsealedOptions {
   readonly lower: Storage
   readonly random: (bytes: number) => Buffer
   readonly now: () => number
-  /** Encryptions of one key. */
+  /** Maximum number of encryptions per key. */
   readonly mostEncryptions: number
-  /** Encryptions that are reserved at a time. */
+  /** Number of encryptions to reserve at a time. */
   readonly reserveAtOnce: number
 }
 
-/** The key that encrypts what is written now. */
+/** The key that encrypts new writes. */
 export interface ActiveKey {
   readonly term: number
-  /** Unix milliseconds. */
+  /** When the key was installed, in Unix milliseconds. */
   readonly installed: number
-  /** Never too few; what a crash left unused of a block counts. */
+  /** An upper bound on the key's encryptions. It includes reserved encryptions that a crash left unused. */
   readonly encryptions: number
 }
 
@@ -58,12 +59,12 @@ export class Unsealed {
   readonly #nonces: NoncePool
   #rootKey: Buffer
   #keyring: Keyring
-  /** The active term and its key, apart for speed. */
+  /** The active term and its key, cached for speed. */
   #active: TermKey
   readonly #keys = new Map<number, Buffer>()
-  /** Of the active term, whoever made them. */
+  /** Number of encryptions with the active key, including those before this unseal. */
   #used: number
-  /** Changes of the keyring happen one after another. */
+  /** The promise chain that serializes keyring changes. */
   #changes: Promise<unknown> = Promise.resolve()
   #reserving: Promise<void> | undefined
   #wiped = false
@@ -88,13 +89,13 @@ export class Unsealed {
     return this.#keyring.rotation
   }
 
-  /** @throws {BarrierError} `barrier-exhausted` when nothing is reserved: `reserve` first. */
+  /** @throws {BarrierError} `barrier-exhausted` if no encryptions are reserved. Call `reserve` first. */
   encrypt(context: string, plain: Uint8Array): Buffer {
     if (this.#used >= this.#active.reserved) {
       this.#reserveAhead()
       throw new BarrierError(
         'barrier-exhausted',
-        'the encryption key has no uses left until a new block of them is stored: try again',
+        'the encryption key is temporarily unavailable until its usage counter is saved: try again',
       )
     }
     this.#used += 1
@@ -102,7 +103,7 @@ export class Unsealed {
     return encryptSealed(plain, { term: this.#active.term, key: this.#active.key, nonce: this.#nonces.take(), context })
   }
 
-  /** `undefined` when the bytes were not made here for this context. */
+  /** Returns `undefined` if the bytes were not encrypted with this keyring and context. */
   decrypt(context: string, bytes: Uint8Array): Buffer | undefined {
     const term = termOf(bytes)
     const key = term === undefined ? undefined : this.#keys.get(term)
@@ -123,15 +124,21 @@ export class Unsealed {
     if (plain !== undefined) return plain
     const term = termOf(bytes)
     if (term === undefined) throw corrupt(path, 'is not an encrypted entry')
-    throw corrupt(path, this.#keys.has(term) ? 'does not authenticate' : 'names a key that the keyring does not hold')
+    throw corrupt(
+      path,
+      this.#keys.has(term) ? 'failed its integrity check' : 'refers to a key that is not in the keyring',
+    )
   }
 
-  /** Whether `count` encryptions can follow without waiting. */
+  /** Checks whether at least `count` reserved encryptions are left. */
   has(count: number): boolean {
     return this.#active.reserved - this.#used >= count
   }
 
-  /** One more block of encryptions. Ask `has` again afterwards: others may have used it up. Rejects when it cannot be stored. */
+  /**
+   * Reserves another block of encryptions, and rejects if the reservation cannot be stored. Check `has` again
+   * afterwards, because other callers may have used up the block.
+   */
   reserve(count: number): Promise<void> {
     this.#reserving ??= this.#change(() => this.#withMore(count)).finally(() => {
       this.#reserving = undefined
@@ -151,7 +158,7 @@ export class Unsealed {
     if (isRotationDue(this.#keyring, this.#used, this.#options.now())) await this.rotate()
   }
 
-  /** The keyring under another root key, of which this takes a copy, in one commit with `alongside`. */
+  /** Re-encrypts the keyring with a copy of the new root key, in the same commit as the `alongside` writes. */
   changeRootKey(rootKey: Buffer, alongside: readonly Write[]): Promise<void> {
     return this.#change(() => this.#keyring, { rootKey: keyCopy(rootKey), alongside })
   }
@@ -166,14 +173,18 @@ export class Unsealed {
   }
 
   #reserveAhead(): void {
-    // Whoever needs the block and does not get it tries again and sees the reason.
+    // Safe to ignore a failure: a caller that needs the reservation retries it and gets the error.
     this.reserve(1).catch(() => undefined)
   }
 
   #withMore(count: number): Keyring {
     const { mostEncryptions, reserveAtOnce } = this.#options
     const most = limitOf(this.#keyring.rotation, mostEncryptions)
-    if (count > most) throw new BarrierError('barrier-exhausted', 'a batch holds more writes than one key may encrypt')
+    if (count > most)
+      throw new BarrierError(
+        'barrier-exhausted',
+        'the batch has more writes than one encryption key is allowed to encrypt',
+      )
     const block = Math.max(count, reserveAtOnce)
     const reserved = this.#active.reserved + block
     return reserved > most ? this.#withNewTerm(block) : withReserved(this.#keyring, reserved)
@@ -183,14 +194,14 @@ export class Unsealed {
     return withNewTerm(this.#keyring, this.#options.random(32), reserved, this.#options.now())
   }
 
-  /** One change of the keyring after another; none depends on the success of the one before it. */
+  /** Queues a keyring change. It runs after the previous change, even if that one failed. */
   #change(next: () => Keyring, newRoot?: NewRoot): Promise<void> {
     const change = this.#replace(next, this.#changes, newRoot)
     this.#changes = change.catch(() => undefined)
     return change
   }
 
-  /** Stores a keyring, then uses it. */
+  /** Stores the new keyring, then switches to it. */
   async #replace(next: () => Keyring, before: Promise<unknown>, newRoot: NewRoot | undefined): Promise<void> {
     await before
     if (this.#wiped) {
@@ -201,7 +212,8 @@ export class Unsealed {
     const { rootKey = this.#rootKey, alongside = [] } = newRoot ?? {}
     try {
       await storeKeyring(keyring, rootKey, this.#nonces.take(), this.#options.lower, alongside)
-      // Sealed meanwhile: a new root key counts all the same, for it is stored, and whoever asked must learn of it.
+      // The barrier may have been sealed during the write. A root key change still succeeds in that case, because the
+      // new key is already stored and the caller must be told.
       if (this.#wiped && newRoot === undefined) throw sealed()
     } catch (error) {
       newRoot?.rootKey.fill(0)
@@ -250,7 +262,7 @@ export async function storeKeyring(
   await lower.commit([{ kind: 'put', key: KEYRING_KEY, value }, ...alongside])
 }
 
-/** Without one, nothing in a store can be read. */
+/** Checks whether the store has a keyring. Without one, none of its entries can be decrypted. */
 export function hasKeyring(storage: Pick<Storage, 'get'>): boolean {
   return storage.get(KEYRING_KEY) !== undefined
 }
@@ -259,12 +271,12 @@ export function hasKeyring(storage: Pick<Storage, 'get'>): boolean {
 export function loadKeyring(rootKey: Buffer, lower: Storage): Keyring {
   const bytes = lower.get(KEYRING_KEY)
   if (bytes === undefined) throw corrupt(KEYRING_KEY, 'is missing')
-  if (termOf(bytes) !== KEYRING_TERM) throw corrupt(KEYRING_KEY, 'is not a keyring')
+  if (termOf(bytes) !== KEYRING_TERM) throw corrupt(KEYRING_KEY, 'is not a valid keyring')
   const plain = decryptSealed(bytes, rootKey, KEYRING_KEY)
   if (plain === undefined) {
     throw new BarrierError(
       'barrier-wrong-key',
-      'the keyring does not open with this root key: it is the key of another store, or the keyring was altered',
+      'cannot decrypt the keyring with this root key: the key belongs to another store, or the keyring was altered',
     )
   }
   const keyring = decodeKeyring(plain)
@@ -273,9 +285,9 @@ export function loadKeyring(rootKey: Buffer, lower: Storage): Keyring {
   if (isNewer) {
     throw new BarrierError(
       'barrier-version',
-      'the keyring of this store was written by a later Plenum: use that one, or a later one still',
+      "this store's keyring was written by a newer version of Plenum: upgrade to that version or later",
     )
   }
-  if (keyring === undefined) throw corrupt(KEYRING_KEY, 'is of a format that this Plenum does not know')
+  if (keyring === undefined) throw corrupt(KEYRING_KEY, 'has a format that this version of Plenum does not support')
   return keyring
 }

@@ -1,11 +1,9 @@
-/**
- * A part of what the barrier protects, as a storage: an engine sees the entries below its prefix and no others.
- */
+/** A `Storage` view of one prefix behind the barrier, so that an engine can access only its own entries. */
 import { checkKey, checkPrefix, sortKeys, type Storage, type Write } from '../storage/index.ts'
 import type { Changed } from './entries.ts'
 import { sealed, type Unsealed } from './unsealed.ts'
 
-/** `unsealed` throws while there are no keys. */
+/** `unsealed` returns the barrier's keys and caches, and throws while the barrier is sealed. */
 export function createView(prefix: string, lower: Storage, unsealed: () => Unsealed): Storage {
   checkPrefix(prefix)
 
@@ -14,7 +12,7 @@ export function createView(prefix: string, lower: Storage, unsealed: () => Unsea
     const batch = writes.map((write) => copyWrite(prefix, write))
     const puts = batch.filter(({ plain }) => plain !== undefined).length
     while (!state.has(puts)) await state.reserve(puts)
-    // Sealed while it waited: the keys in `state` are zeros by now.
+    // If the barrier was sealed during the wait, the keys in `state` have been wiped.
     if (unsealed() !== state) throw sealed()
     const encrypted = batch.map(({ path, plain }) => encrypt(state, path, plain))
     state.entries.begin(batch)
@@ -31,7 +29,7 @@ export function createView(prefix: string, lower: Storage, unsealed: () => Unsea
     get(key) {
       const state = unsealed()
       const path = prefix + key
-      // What is in there got there through the checks below.
+      // A cached path has already passed the checks below.
       const known = state.entries.get(path)
       if (known !== undefined) return copyOf(known)
       checkKey(key)
@@ -60,7 +58,7 @@ export function createView(prefix: string, lower: Storage, unsealed: () => Unsea
       const stored = names.storedPrefix(folder)
       let given = 0
       for (const piece of lower.pieces(stored, most)) {
-        // Sealed between two pieces, the names are without their key.
+        // If the barrier was sealed between two pages, the key in `names` has been wiped.
         if (unsealed().names !== names) throw sealed()
         yield names.clearNames(folder, stored, piece, given)
         given += piece.length
@@ -81,7 +79,7 @@ function encrypt(state: Unsealed, path: string, plain: Uint8Array | undefined): 
   return plain === undefined ? { kind: 'delete', key } : { kind: 'put', key, value: state.encrypt(path, plain) }
 }
 
-/** The caller may change what it gets. */
+/** Returns a copy, so that callers cannot modify the cached value. */
 function copyOf(bytes: Uint8Array): Uint8Array {
   return Uint8Array.from(bytes)
 }

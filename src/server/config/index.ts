@@ -1,11 +1,12 @@
 /**
- * The server's configuration file, in Vault's HCL or JSON -> `ServerConfig`. Pure.
+ * Parses the server's configuration file (Vault's HCL or JSON format) into a `ServerConfig`. Pure.
  *
- * Invariant: a whole configuration, or every problem with its line and column; a key that means nothing here is a
- * problem, never passed over. Vault's keys that one node of this server needs are known; some of them are accepted and
- * change nothing, because what they would change is not here (memory locking, clusters, a user interface).
+ * Invariant: the result is either a complete configuration or a list of all problems with their line and column.
+ * Unknown keys are reported, never ignored. The Vault keys that apply to a single node are supported. Some are accepted
+ * but have no effect, because this server lacks the feature (memory locking, clustering, a UI).
  *
- * `audit_folders` and `audit_reserve` are Plenum's own: where audit files may lie, and the room that they are to have.
+ * `audit_folders` and `audit_reserve` are Plenum extensions. They set where audit files may be written and how much
+ * disk space to reserve for them.
  */
 import { HclSyntaxError, parseSyntax, type SyntaxObject } from '../hcl/index.ts'
 import type { UserLockoutSettings } from '../logical/user-lockout.ts'
@@ -14,23 +15,23 @@ import { type ConfigProblem, Section } from './section.ts'
 import { readUserLockouts } from './user-lockout.ts'
 
 export interface ServerConfig {
-  /** `undefined` when the file names none. A folder is as written. */
+  /** `undefined` if the file has no storage block. The folder path is not resolved. */
   readonly storage: ConfiguredStorage | undefined
   readonly listeners: readonly ConfiguredListener[]
   readonly apiAddress: string | undefined
-  /** As written. */
+  /** The path as written in the file, not resolved. */
   readonly pidFile: string | undefined
   readonly logLevel: LogLevel | undefined
   readonly logFormat: LogFormat | undefined
-  /** In seconds. */
+  /** The default and maximum lease TTLs, in seconds. */
   readonly leaseTtl: { readonly default: number | undefined; readonly max: number | undefined }
   readonly userLockout: UserLockoutSettings
   readonly auditFolders: readonly string[]
-  /** MiB of disk that are to stay free for audit files. */
+  /** Disk space to reserve for audit files, in MiB. */
   readonly auditReserve: number | undefined
 }
 
-/** `type` is Vault's word for it: `inmem`, `file`, `raft`. */
+/** `type` is Vault's name for the storage backend: `inmem`, `file` or `raft`. */
 export type ConfiguredStorage =
   | { readonly kind: 'memory'; readonly type: string }
   | { readonly kind: 'folder'; readonly type: string; readonly path: string }
@@ -47,7 +48,7 @@ export type ReadConfig =
   | { readonly kind: 'config'; readonly config: ServerConfig }
   | { readonly kind: 'problems'; readonly problems: readonly [ConfigProblem, ...ConfigProblem[]] }
 
-/** Never throws for what a text holds. */
+/** Parses a configuration file. Invalid content is returned as problems, never thrown. */
 export function readServerConfig(text: string): ReadConfig {
   let document: SyntaxObject
   try {
@@ -84,10 +85,10 @@ function read(file: Section): ServerConfig {
   return config
 }
 
-/** `backend` is Vault's older word. */
+/** Reads the `storage` block, or `backend`, which is Vault's older name for it. */
 function readStorage(file: Section): ConfiguredStorage | undefined {
   const [first, second] = [...file.blocks('storage'), ...file.blocks('backend')]
-  if (second !== undefined) second.section.refuse('there is one storage, and it is named already')
+  if (second !== undefined) second.section.refuse('only one storage block is allowed')
   if (first === undefined) return undefined
   const { label, section } = first
   if (label === 'inmem') {
@@ -95,12 +96,12 @@ function readStorage(file: Section): ConfiguredStorage | undefined {
     return { kind: 'memory', type: label }
   }
   if (label !== 'file' && label !== 'raft')
-    return section.refuse('the embedded store stands for storage of type file, raft and inmem alone')
+    return section.refuse('unsupported storage type: expected file, raft or inmem')
   const path = section.text('path')
   if (label === 'raft') readRaft(section)
   section.end()
   return path === undefined
-    ? section.refuse('path is missing: the folder of the store')
+    ? section.refuse('path is required: set it to the folder for the store')
     : { kind: 'folder', type: label, path }
 }
 
@@ -114,7 +115,10 @@ function readRaft(section: Section): void {
     'max_entry_size',
     'autopilot_reconcile_interval',
   )
-  section.deny('retry_join', 'there is one node here: for several, run a Vault or OpenBao cluster')
+  section.deny(
+    'retry_join',
+    'not supported, because the embedded server runs as a single node: for multiple nodes, run a Vault or OpenBao cluster',
+  )
 }
 
 export { type ConfiguredListener, parseAddress, type TlsFiles } from './listeners.ts'

@@ -1,9 +1,9 @@
-/** The `listener` blocks. Keys, defaults and meaning are Vault's. */
+/** Parses `listener` blocks. Keys, defaults and semantics match Vault's. */
 import { isIP } from 'node:net'
 import type { ForwardedFor, TcpListener, TlsSettings, UnixListener } from '../http/index.ts'
 import type { Section } from './section.ts'
 
-/** Where certificate and key lie; paths as written. */
+/** TLS settings with the certificate and key file paths, as written in the configuration file. */
 export interface TlsFiles extends Omit<TlsSettings, 'certificate' | 'key' | 'clientAuthority'> {
   readonly certificateFile: string
   readonly keyFile: string
@@ -18,7 +18,7 @@ const ANY = { least: 0, most: Number.MAX_SAFE_INTEGER }
 export function readListener(label: string, section: Section): readonly ConfiguredListener[] {
   if (label === 'tcp') return [readTcp(section)]
   if (label === 'unix') return [readUnix(section)]
-  section.refuse('there are listeners of type tcp and unix')
+  section.refuse('unsupported listener type: expected tcp or unix')
   return []
 }
 
@@ -26,7 +26,7 @@ function readTcp(section: Section): ConfiguredListener {
   const address = section.text('address') ?? DEFAULT_ADDRESS
   const place = parseAddress(address)
   if (place === undefined) section.refuse('address must be HOST:PORT', section.placeOf('address'))
-  // One node has no other to talk to.
+  // Accepted but ignored, because the server runs as a single node.
   section.accept('cluster_address')
   const listener: ConfiguredListener = {
     kind: 'tcp',
@@ -45,9 +45,10 @@ function readUnix(section: Section): ConfiguredListener {
   if (path === undefined) section.refuse('address must be the path of the socket')
   const mode = section.text('socket_mode')
   if (mode !== undefined && !/^0?[0-7]{3}$/.test(mode))
-    section.refuse('socket_mode must be three octal digits: "600"', section.placeOf('socket_mode'))
-  // HTTP without TLS is all that a socket file speaks; Vault's own examples say so.
-  if (section.flag('tls_disable') === false) section.refuse('a Unix socket has no TLS', section.placeOf('tls_disable'))
+    section.refuse('socket_mode must be three octal digits, for example "600"', section.placeOf('socket_mode'))
+  // Unix sockets serve only plain HTTP, as in Vault's own examples.
+  if (section.flag('tls_disable') === false)
+    section.refuse('TLS is not supported on Unix sockets', section.placeOf('tls_disable'))
   const id = { least: 0, most: 2 ** 32 - 2 }
   const listener: UnixListener = {
     kind: 'unix',
@@ -61,7 +62,7 @@ function readUnix(section: Section): ConfiguredListener {
   return listener
 }
 
-/** `127.0.0.1:8200`, `[::1]:8200`; without a host, every interface. */
+/** Parses an address such as `127.0.0.1:8200` or `[::1]:8200`. An empty host means all interfaces. */
 export function parseAddress(text: string): { readonly host: string; readonly port: number } | undefined {
   const { bracketed, host, port } =
     /^(?:\[(?<bracketed>[^\]\s]+)\]|(?<host>[^:\s[\]]*)):(?<port>\d{1,5})$/.exec(text)?.groups ?? {}
@@ -79,20 +80,23 @@ function readTls(section: Section): TlsFiles | undefined {
   const required = section.flag('tls_require_and_verify_client_cert') ?? false
   const none = section.flag('tls_disable_client_certs') ?? false
   const clientAuthorityFile = section.text('tls_client_ca_file')
-  // The order is not a choice any more.
+  // Accepted but ignored, because the cipher suite order is no longer configurable.
   section.accept('tls_prefer_server_cipher_suites')
   if (off) return undefined
   if (certificateFile === undefined || keyFile === undefined) {
     const missing = certificateFile === undefined ? 'tls_cert_file' : 'tls_key_file'
-    return section.refuse(`${missing} is missing: name it, or say tls_disable = true for plain HTTP`)
+    return section.refuse(`${missing} is required: set it, or set tls_disable = true for plain HTTP`)
   }
   if (minVersion !== undefined && maxVersion !== undefined && minVersion > maxVersion)
     section.refuse('tls_min_version is newer than tls_max_version', section.placeOf('tls_min_version'))
   if (required && none)
-    section.refuse('client certificates are both required and disabled', section.placeOf('tls_disable_client_certs'))
+    section.refuse(
+      'tls_require_and_verify_client_cert and tls_disable_client_certs cannot both be true',
+      section.placeOf('tls_disable_client_certs'),
+    )
   if (required && clientAuthorityFile === undefined)
     section.refuse(
-      'tls_client_ca_file is missing: whose client certificates are to be required?',
+      'tls_client_ca_file is required to verify client certificates',
       section.placeOf('tls_require_and_verify_client_cert'),
     )
   return {
@@ -121,13 +125,13 @@ function readTelemetry(section: Section): boolean {
 function readForwardedFor(section: Section): ForwardedFor | undefined {
   const trusted = section.texts('x_forwarded_for_authorized_addrs')
   const skipHops = section.whole('x_forwarded_for_hop_skips', { least: 0, most: 100 }) ?? 0
-  // Off unless asked for, as Vault does; its documentation says otherwise.
+  // Both settings default to false. This matches Vault's behavior, although Vault's documentation says otherwise.
   const untrusted = section.flag('x_forwarded_for_reject_not_authorized') ? 'reject' : 'ignore'
   const absent = section.flag('x_forwarded_for_reject_not_present') ? 'reject' : 'ignore'
   if (trusted === undefined) return undefined
   if (!trusted.every(isNetwork)) {
     return section.refuse(
-      'x_forwarded_for_authorized_addrs must hold addresses and networks: "10.0.0.0/8"',
+      'x_forwarded_for_authorized_addrs must contain IP addresses or CIDR blocks, for example "10.0.0.0/8"',
       section.placeOf('x_forwarded_for_authorized_addrs'),
     )
   }
@@ -154,7 +158,7 @@ function readLimits(section: Section): Pick<TcpListener, 'maxBodyBytes' | 'reque
   }
 }
 
-/** Node's timers hold 31 bits. */
+/** Converts seconds to milliseconds, capped at the 31-bit limit of Node's timers. */
 function milliseconds(seconds: number | undefined): number | undefined {
   return seconds === undefined || seconds === 0 ? undefined : Math.min(Math.ceil(seconds * 1000), 2 ** 31 - 1)
 }

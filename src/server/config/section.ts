@@ -1,7 +1,8 @@
 /**
- * One block of a configuration, read key by key. What is wrong is collected, with its place, and reading goes on.
+ * Reads one configuration block key by key. Problems are collected with their positions, and parsing continues.
  *
- * Values are as lenient as Vault's: a number or a switch may be written as a string, a duration as a number of seconds.
+ * Values are parsed as leniently as in Vault: numbers and booleans may be strings, and a duration may be a number of
+ * seconds.
  */
 import type { Position, SyntaxEntry, SyntaxNode, SyntaxObject } from '../hcl/index.ts'
 import { parseDurationSeconds } from '../../base/text/duration.ts'
@@ -20,7 +21,7 @@ export class Section {
   readonly #entries: readonly SyntaxEntry[]
   readonly #asked = new Set<string>()
 
-  /** `where` names the block in messages: `listener "tcp"`; empty for the file itself. */
+  /** `where` labels the block in messages, for example `listener "tcp"`. It is empty for the top level. */
   constructor(block: SyntaxObject, where: string, problems: ConfigProblem[]) {
     this.at = block.at
     this.#where = where
@@ -34,7 +35,7 @@ export class Section {
     return undefined
   }
 
-  /** Where a key stands, for a message about it. */
+  /** Returns the position of a key, for error messages. */
   placeOf(key: string): Position {
     return this.#entries.find((entry) => entry.key === key)?.at ?? this.at
   }
@@ -43,10 +44,10 @@ export class Section {
     const node = this.#one(key)
     if (node === undefined) return undefined
     const text = plain(node)
-    return text === undefined || text === '' ? this.refuse(`${key} must be a text`, node.at) : text
+    return text === undefined || text === '' ? this.refuse(`${key} must be a non-empty string`, node.at) : text
   }
 
-  /** A text of a fixed set. */
+  /** Reads a string that must be one of `choices`. */
   choice<T extends string>(key: string, choices: readonly T[]): T | undefined {
     const text = this.text(key)
     const found = choices.find((choice) => choice === text)
@@ -62,12 +63,12 @@ export class Section {
     return parseBoolean(plain(node) ?? '') ?? this.refuse(`${key} must be true or false`, node.at)
   }
 
-  /** In seconds. */
+  /** Reads a duration and returns it in seconds. */
   duration(key: string): number | undefined {
     const node = this.#one(key)
     if (node === undefined) return undefined
     const seconds = parseDurationSeconds(plain(node) ?? '')
-    return seconds ?? this.refuse(`${key} must be a duration: "30s", "768h", or a number of seconds`, node.at)
+    return seconds ?? this.refuse(`${key} must be a duration such as "30s" or "768h", or a number of seconds`, node.at)
   }
 
   whole(key: string, { least, most }: { readonly least: number; readonly most: number }): number | undefined {
@@ -79,27 +80,28 @@ export class Section {
     return this.refuse(`${key} must be a whole number from ${least} to ${most}`, node.at)
   }
 
-  /** A list of texts, or one text with commas. */
+  /** Reads a list of strings or a single comma-separated string. */
   texts(key: string): readonly string[] | undefined {
     const node = this.#one(key)
     if (node === undefined) return undefined
     const items = node.kind === 'list' ? node.items.map(plain) : plain(node)?.split(',')
     const texts = items?.map((item) => item?.trim() ?? '')
-    if (texts === undefined || texts.includes('')) return this.refuse(`${key} must be a list of texts`, node.at)
+    if (texts === undefined || texts.includes(''))
+      return this.refuse(`${key} must be a list of non-empty strings`, node.at)
     return texts
   }
 
-  /** Keys that are known and mean nothing here. Their values are not looked at. */
+  /** Allows keys that have no effect on this server. Their values are not validated. */
   accept(...keys: readonly string[]): void {
     for (const key of keys) this.#asked.add(key)
   }
 
-  /** A key of Vault's that asks for what is not here. */
+  /** Rejects a Vault key for a feature that this server does not have. */
   deny(key: string, reason: string): void {
     if (this.#one(key) !== undefined) this.refuse(`${key}: ${reason}`, this.placeOf(key))
   }
 
-  /** Every `key "label" { … }` with its label. */
+  /** Returns every `key "label" { … }` block with its label. */
   blocks(key: string): readonly { readonly label: string; readonly section: Section }[] {
     this.#asked.add(key)
     return this.#entries
@@ -109,23 +111,23 @@ export class Section {
       .flatMap(({ key: label, value }) =>
         this.#objects(value, `${key} "${label}" needs a block`).map((block) => ({
           label,
-          // In the JSON form the block stands behind its label; either place leads there.
+          // In JSON the block's position is just after its label, which is close enough for error messages.
           section: new Section(block, `${key} "${label}"`, this.#problems),
         })),
       )
   }
 
-  /** A block without a label: `key { … }`. */
+  /** Reads an unlabeled block: `key { … }`. */
   block(key: string): Section | undefined {
     this.#asked.add(key)
     const [first, second] = this.#entries
       .filter((entry) => entry.key === key)
       .flatMap(({ value }) => this.#objects(value, `${key} needs a block: ${key} { … }`))
-    if (second !== undefined) this.refuse(`${key} is there twice`, second.at)
+    if (second !== undefined) this.refuse(`${key} is specified more than once`, second.at)
     return first === undefined ? undefined : new Section(first, key, this.#problems)
   }
 
-  /** Refuses what nobody asked for. Call it last. */
+  /** Reports every key that has not been read or accepted as unknown. Call this last. */
   end(): void {
     for (const { key, at } of this.#entries) {
       if (!this.#asked.has(key)) this.refuse(`unknown key "${key}"`, at)
@@ -135,7 +137,7 @@ export class Section {
   #one(key: string): SyntaxNode | undefined {
     this.#asked.add(key)
     const [first, second] = this.#entries.filter((entry) => entry.key === key)
-    if (second !== undefined) this.refuse(`${key} is there twice`, second.at)
+    if (second !== undefined) this.refuse(`${key} is specified more than once`, second.at)
     return first?.value.kind === 'null' ? undefined : first?.value
   }
 
@@ -148,7 +150,7 @@ export class Section {
   }
 }
 
-/** A string or number as it was written. */
+/** Returns the text of a string or number node, as written. */
 function plain(node: SyntaxNode): string | undefined {
   if (node.kind === 'string') return node.value
   return node.kind === 'number' ? node.text : undefined

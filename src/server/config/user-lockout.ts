@@ -1,4 +1,4 @@
-/** `user_lockout "all" { … }`: after how many failed logins a name is locked out, by type of auth method. */
+/** Parses `user_lockout "all" { … }` blocks, which configure lockout after failed logins for each auth method type. */
 import {
   LOCKOUT_SCOPES,
   type LockoutScope,
@@ -10,31 +10,31 @@ import type { Section } from './section.ts'
 const MAX_FAILURES = 999_999_999
 
 export function readUserLockouts(file: Section): UserLockoutSettings {
-  const said = new Map<LockoutScope, ConfiguredUserLockout>()
+  const configured = new Map<LockoutScope, ConfiguredUserLockout>()
   for (const { label, section } of file.blocks('user_lockout')) {
     const scope = LOCKOUT_SCOPES.find((one) => one === label.toLowerCase())
     const read = readUserLockout(section)
-    if (scope === undefined) section.refuse(`logins are counted for ${LOCKOUT_SCOPES.join(', ')}, and no other type`)
-    // In Vault the last one wins, and what the first says is lost without a word.
-    else if (said.has(scope)) section.refuse('this type has a block already: say all of it in one')
-    else said.set(scope, read)
+    if (scope === undefined) section.refuse(`unsupported lockout type: expected one of ${LOCKOUT_SCOPES.join(', ')}`)
+    // Vault silently discards all but the last block for a type. Report an error instead.
+    else if (configured.has(scope)) section.refuse('duplicate block for this type: merge the settings into one block')
+    else configured.set(scope, read)
   }
-  return Object.fromEntries(said)
+  return Object.fromEntries(configured)
 }
 
-/** What several files say together: field by field, the last that says it. */
+/** Merges the settings of several files. For each field, the last file that sets it wins. */
 export function mergeUserLockouts(files: readonly UserLockoutSettings[]): UserLockoutSettings {
   const merged = LOCKOUT_SCOPES.flatMap((scope) => {
-    const said = files.flatMap((file) => file[scope] ?? [])
+    const configured = files.flatMap((file) => file[scope] ?? [])
     const last = <K extends keyof ConfiguredUserLockout>(key: K): ConfiguredUserLockout[K] =>
-      said.map((one) => one[key]).findLast((value) => value !== undefined)
-    const together: ConfiguredUserLockout = {
+      configured.map((one) => one[key]).findLast((value) => value !== undefined)
+    const combined: ConfiguredUserLockout = {
       threshold: last('threshold'),
       duration: last('duration'),
       counterReset: last('counterReset'),
       disabled: last('disabled'),
     }
-    return said.length === 0 ? [] : [[scope, together] as const]
+    return configured.length === 0 ? [] : [[scope, combined] as const]
   })
   return Object.fromEntries(merged)
 }
@@ -50,12 +50,15 @@ function readUserLockout(section: Section): ConfiguredUserLockout {
   return read
 }
 
-/** Vault takes 0 for no lock at all, as it takes a threshold of 0 for one after the first failure: neither is meant. */
+/**
+ * Reads a duration that must not be 0. In Vault, a duration of 0 never locks and a threshold of 0 locks after the first
+ * failure. Neither is likely to be intended.
+ */
 function positive(section: Section, key: string): number | undefined {
   const seconds = section.duration(key)
   if (seconds !== 0) return seconds
   return section.refuse(
-    `${key} must be more than 0: to lock out nobody say disable_lockout = true`,
+    `${key} must be greater than 0: to turn off lockout, set disable_lockout = true`,
     section.placeOf(key),
   )
 }

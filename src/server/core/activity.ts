@@ -1,7 +1,7 @@
 /**
- * What the server is doing and has done since it started: requests under way, and counts of answers. Holds no value.
+ * Tracks in-flight requests and response counts since the server started. Stores no secret values.
  *
- * On the way of every request: it keeps the exchange as it is, and shows something of it to whoever asks.
+ * This runs for every request, so it only keeps a reference to the exchange and builds summaries on demand.
  */
 import type { AnswerCount, RequestUnderWay } from '../engines/system/index.ts'
 import { Durations, type DurationSummary } from '../logical/durations.ts'
@@ -9,7 +9,7 @@ import type { Exchange } from './exchange.ts'
 
 export class Activity {
   readonly #underWay = new Set<Exchange>()
-  /** Of each operation the answers by class of status, those of 2xx at 2. */
+  /** Response counts per operation, indexed by status class (2xx at index 2). */
   readonly #answers = new Map<string, number[]>()
   #logins = 0
   readonly #requestTimes = new Durations()
@@ -19,7 +19,7 @@ export class Activity {
     this.#underWay.add(exchange)
   }
 
-  /** `began` and `ended` by a clock that never goes back, in ms. */
+  /** `began` and `ended` are monotonic clock readings, in milliseconds. */
   end(exchange: Exchange, status: number, began: number, ended: number): void {
     this.#underWay.delete(exchange)
     const { operation, open } = exchange
@@ -39,7 +39,7 @@ export class Activity {
     return this.#logins
   }
 
-  /** Of requests, and of those on paths that ask for no token. */
+  /** Returns duration summaries for authenticated requests and for requests to unauthenticated paths (logins). */
   times(now: number): { readonly requests: DurationSummary; readonly logins: DurationSummary } {
     return { requests: this.#requestTimes.summary(now), logins: this.#loginTimes.summary(now) }
   }
@@ -55,10 +55,10 @@ export class Activity {
     }))
   }
 
-  /** In a steady order. */
+  /** Returns the response counts in a stable order. */
   answers(): readonly AnswerCount[] {
     return [...this.#answers.keys()].sort().flatMap((operation) =>
-      // The classes that there were: the others are holes.
+      // The array is sparse, so this yields only the status classes that occurred.
       Object.entries(this.#answers.get(operation) ?? []).map(([kind, count]) => ({
         operation,
         status: `${kind}xx`,

@@ -1,14 +1,15 @@
 /**
- * The table of audit devices: which are enabled, kept across restarts, each with a salt of its own.
+ * The persisted table of enabled audit devices. Each device has its own salt.
  *
- * Invariant: a device is served only after a test entry has been stored, unless the caller wants none. A server whose
- * table names devices of which none can be opened does not unseal: it must not run unaudited because a disk is missing.
- * When one opens, the others are reported and tried again with every entry, as in Vault.
+ * Invariant: a device is enabled only after a test entry has been written to it, unless the caller skips the test. If
+ * devices are enabled but none can be opened, the server does not unseal, so a missing disk cannot make it run
+ * unaudited. If at least one opens, the others are reported and retried on every entry, as in Vault.
  *
- * Files and Unix sockets may lie only in the folders that the server was started with, and lines have a prefix only
- * where it was started so: together they would let a caller write what they like where they like (S13).
+ * Files and Unix sockets must be inside the audit folders configured at startup, and line prefixes must be allowed at
+ * startup. Without these limits, a caller could write arbitrary content to arbitrary files (S13).
  *
- * A relative path lies below the first of these folders, wherever that is today: so a store moves together with it.
+ * Relative paths are resolved against the current location of the first audit folder, so the store and that folder can
+ * be moved together.
  */
 import { basename, dirname, isAbsolute, relative, resolve } from 'node:path'
 import {
@@ -29,23 +30,26 @@ import type { Storage } from '../storage/index.ts'
 import { Turns } from '../../base/concurrency/index.ts'
 import type { Report } from './events.ts'
 
-/** Stored at `core/audit`: `{"version":1,"devices":[StoredDevice, ...]}`; the salt in hexadecimal. */
+/** Stored at `core/audit` as `{"version":1,"devices":[StoredDevice, ...]}`. The salt is hex-encoded. */
 interface StoredDevice extends AuditDeviceView {
   readonly salt: string
 }
 const TABLE_KEY = 'audit'
 
-/** What audit devices may use of the process that the server runs in. */
+/** The host process's resources and limits for audit devices. */
 export interface AuditPlace {
-  /** Standard output, for `file_path=stdout`. Default: it belongs to someone else, and there is no such device. */
+  /** Standard output, for `file_path=stdout`. If omitted, stdout devices are unavailable. */
   readonly stdout?: DeviceSurroundings['stdout']
-  /** Folders in which no file may lie, though an audit folder holds them: the store's. Default: none. */
+  /**
+   * Folders that must not contain audit files even if they are inside an audit folder, such as the store's folder.
+   * Default: none.
+   */
   readonly keepOut?: readonly string[]
   /** Whether a device may be enabled with a `prefix`. Default false. */
   readonly allowPrefix?: boolean
-  /** Free bytes below which the disk of a log is reported. Default 64 MiB. */
+  /** A warning is reported when a log's disk has fewer free bytes than this. Default: 64 MiB. */
   readonly reserveBytes?: number
-  /** Whether the reserve is held in a file, which gives way to entries when the disk is full. Default false. */
+  /** Whether to hold the reserved space in a file that is released when the disk fills up. Default: false. */
   readonly holdReserve?: boolean
 }
 
@@ -54,7 +58,7 @@ const DEFAULT_RESERVE_BYTES = 64 * 1024 ** 2
 export interface AuditDevicesOptions {
   readonly storage: Storage
   readonly broker: AuditBroker
-  /** Absolute. Empty: no file device can be enabled. */
+  /** Absolute paths of the allowed audit folders. If empty, no file device can be enabled. */
   readonly folders: readonly string[]
   readonly place: AuditPlace
   readonly random: (bytes: number) => Buffer
@@ -65,15 +69,15 @@ export interface AuditDevicesOptions {
 /** An audit device as `plenum server status` shows it. */
 export interface AuditDeviceReport extends AuditDeviceStatus {
   readonly type: string
-  /** A path, an address, or what else says where entries go. */
+  /** Where entries are written, such as a file path or a socket address. */
   readonly place: string
 }
 
 export interface AuditDevices extends AuditPort {
-  /** @throws {AuditWriteError} when there are devices in the table and none of them can be opened. */
+  /** Opens the stored devices. @throws {AuditWriteError} if devices are enabled but none can be opened. */
   load(): void
   reports(): readonly AuditDeviceReport[]
-  /** The devices themselves are the broker's to close. */
+  /** Closes the disk reserves. The broker closes the devices themselves. */
   close(): void
 }
 
@@ -96,10 +100,13 @@ export function createAuditDevices({
   })
   const surroundings: DeviceSurroundings = { stdout, reserves }
   const devices = new Map<string, StoredDevice>()
-  // The table is one document: changes of it wait for each other.
+  // The table is stored as one document, so changes are serialized.
   const turns = new Turns()
 
-  /** Puts a device into service. @throws {AuditWriteError} when it cannot be opened; it is in service all the same. */
+  /**
+   * Registers a device with the broker and opens it.
+   * @throws {AuditWriteError} if it cannot be opened. The device stays registered.
+   */
   function start({ path, salt }: StoredDevice, { target, entries }: DeviceSettings): void {
     const sink = createDevice(located(target, folders), surroundings)
     broker.add(path, sink, Buffer.from(salt, 'hex'), entries)
@@ -110,18 +117,18 @@ export function createAuditDevices({
     const settings = readDeviceSettings(type, options)
     const { prefix } = settings.entries
     if (prefix !== '' && !allowPrefix) throw invalidRequest('prefix is not allowed on this server')
-    if (/[\r\n]/.test(prefix)) throw invalidRequest('prefix must stay on one line')
+    if (/[\r\n]/.test(prefix)) throw invalidRequest('prefix must not contain line breaks')
     return settings
   }
 
-  /** Puts a device of the stored table into service, failing or not. */
+  /** Registers a stored device even if it fails to open, and returns the error, if any. */
   function restart(device: StoredDevice): AuditWriteError | undefined {
     try {
       start(device, settingsOf(device))
       return undefined
     } catch (cause) {
       const error = cause instanceof AuditWriteError ? cause : unusable(device.path, cause)
-      // Without settings there is no device to try again, but the table names one: it counts, as one that fails.
+      // A device with invalid settings cannot be retried. It is still in the table, so register it as always failing.
       if (!broker.has(device.path)) broker.addRefusing(device.path, error)
       return error
     }
@@ -132,7 +139,7 @@ export function createAuditDevices({
     return storage.commit([{ kind: 'put', key: TABLE_KEY, value }])
   }
 
-  /** Folders in which no log lies any more get their room back. */
+  /** Releases the reserved space in folders that no longer contain an audit log. */
   function tidyReserves(): void {
     const targets = [...devices.values()].flatMap(({ type, options }) => {
       const path = options['file_path'] ?? options['path']
@@ -205,7 +212,7 @@ export function createAuditDevices({
     }
     report({ kind: 'audit-enabled', path, type: device.type })
     if (!settings.entries.logRaw) return []
-    const warning = `the audit device ${path} writes every secret, token and password in clear (log_raw)`
+    const warning = `audit device ${path} writes all secrets, tokens and passwords in plaintext (log_raw)`
     report({ kind: 'audit-notice', severity: 'warn', text: warning })
     return [warning]
   }
@@ -217,7 +224,7 @@ export function createAuditDevices({
     try {
       await save()
     } catch (error) {
-      // It is still in the stored table, so it still gets every entry.
+      // The device is still in the stored table, so keep it enabled.
       devices.set(path, device)
       throw error
     }
@@ -227,7 +234,7 @@ export function createAuditDevices({
   }
 }
 
-/** Where a device of the table writes, as far as its options say it. */
+/** Describes where a device writes, based on its options. */
 function shownPlace({ type, options }: AuditDeviceView, folders: readonly string[]): string {
   const { file_path: path = options['path'] ?? '', address = '', socket_type: kind = 'tcp' } = options
   switch (type) {
@@ -247,7 +254,7 @@ function unusable(path: string, cause: unknown): AuditWriteError {
 
 type DeviceTarget = DeviceSettings['target']
 
-/** With paths as they are on this machine. */
+/** Returns the target with its relative path resolved against the first audit folder. */
 function located(target: DeviceTarget, folders: readonly string[]): DeviceTarget {
   if (target.kind === 'file') return { ...target, path: locate(target.path, folders) }
   if (target.kind === 'socket' && target.address.kind === 'unix')
@@ -274,14 +281,15 @@ function confine(target: DeviceTarget, folders: readonly string[], keepOut: read
 
 function confinePath(option: string, path: string, folders: readonly string[], keepOut: readonly string[]): void {
   const located = locate(path, folders)
-  if (basename(located) === BALLAST_NAME) throw invalidRequest(`${option} is the name of the reserve's own file`)
+  if (basename(located) === BALLAST_NAME)
+    throw invalidRequest(`${option} uses the name of the file that reserves disk space for audit logs`)
   const folder = dirname(located)
   const inside = (allowed: string): boolean => {
-    const way = relative(allowed, folder)
-    return way === '' || (!way.startsWith('..') && !isAbsolute(way))
+    const relativePath = relative(allowed, folder)
+    return relativePath === '' || (!relativePath.startsWith('..') && !isAbsolute(relativePath))
   }
   if (!folders.some(inside))
     throw invalidRequest(`${option} is outside the folders this server may write audit logs to`)
-  // A line in the store's own file would be the end of the store.
-  if (keepOut.some(inside)) throw invalidRequest(`${option} is inside the folder of the server's store`)
+  // Appending an audit line to the store's data file would corrupt the store.
+  if (keepOut.some(inside)) throw invalidRequest(`${option} must not be inside the server's store folder`)
 }

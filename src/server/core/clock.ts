@@ -1,28 +1,29 @@
 /**
- * The server's clock: the machine's, but never running back and never slower than time itself passes.
+ * The server's clock. It follows the system clock, but never goes backwards and never runs slower than real time.
  *
- * Invariant: between two readings it advances at least as far as the monotonic clock does, but for steps of less than a
- * second, which it waits for. So no token, secret-id or wrapped answer outlives its time because somebody set the clock
- * back, and no deleted version comes back. Set forward, it follows at once; what expires by that has expired.
+ * Invariant: between two readings it advances at least as much as the monotonic clock. The exception is a backward step
+ * of under a second, during which it pauses. Setting the system clock back therefore cannot extend the life of a token,
+ * secret ID or wrapped response, or restore a deleted version. If the system clock is set forward, this clock follows
+ * immediately, and whatever expires as a result stays expired.
  *
- * It remembers nothing beyond the process: after a start it is the machine's clock again.
+ * No state is persisted: after a restart it matches the system clock again.
  */
 
-/** Smaller steps are those of a clock that is kept right. */
+/** Steps smaller than this are treated as normal time synchronization. */
 const STEP_MS = 1000
 
-/** Both in milliseconds: `wall` since 1970, `elapsed` since any moment. */
+/** Both sources return milliseconds: `wall` is Unix time, and `elapsed` is a monotonic clock. */
 export function createSteadyClock(wall: () => number, elapsed: () => number): () => number {
   let seenWall = wall()
   let seenElapsed = elapsed()
-  /** By how much the machine's clock was set back. */
+  /** How far the system clock has been set back, in milliseconds. */
   let ahead = 0
   let last = seenWall
   return () => {
     const wallNow = wall()
     const elapsedNow = elapsed()
     const step = wallNow - seenWall - (elapsedNow - seenElapsed)
-    // Set forward again, it comes nearer to the machine's.
+    // A backward step increases the offset from the system clock, and a forward step reduces it.
     if (Math.abs(step) >= STEP_MS) ahead = Math.max(0, Math.round(ahead - step))
     seenWall = wallNow
     seenElapsed = elapsedNow

@@ -1,23 +1,23 @@
 /**
- * What a store gives another one to begin with: all that is in it, in clear, on its way from one barrier to the next.
+ * Copies the decrypted contents of one store into a new store, from one barrier to the other.
  *
- * Invariant: what opens the old store opens nothing in the new one. Its keys are new, so a batch token of the old server is
- * none here; other tokens, and what was kept with them, stay behind, and so do shares that were backed up.
+ * Invariant: the old store's keys and tokens do not work on the new store. The new store has new keys, so old batch
+ * tokens are invalid. Other tokens, their associated data and backed-up key shares are not copied.
  */
 import type { Barrier, Rotation } from '../barrier/index.ts'
 import { keysInSlices, listInSlices, type Write } from '../storage/index.ts'
 
 export interface Content {
   readonly rotation: Rotation
-  /** Read as they are asked for. */
+  /** The entries to copy, read lazily. */
   readonly batches: AsyncIterable<readonly Write[]>
 }
 
 const ITS_OWN = ['sys/token/', 'core/share-backup']
-/** Entries that are encrypted together. */
+/** Number of entries to encrypt per commit. */
 const BATCH = 500
 
-/** Of an unsealed barrier. */
+/** Returns the contents of a barrier, which must be unsealed. */
 export function contentOf(barrier: Barrier): Content {
   return { rotation: barrier.rotation, batches: batchesOf(barrier) }
 }

@@ -1,8 +1,8 @@
 /**
- * The core: storage, barrier, seal and, while unsealed, a session; and the one door to them, `handle`.
+ * The server core: storage, barrier, seal and, while unsealed, a session. All requests enter through `handle`.
  *
- * It knows all of the server's folders but http, and holds no logic of theirs: a request goes to `handle.ts` and the
- * pipeline, the answers given while sealed are `status.ts`.
+ * The core wires together every server module except http, and contains none of their logic. Requests go to `handle.ts`
+ * and the pipeline. Endpoints that work while sealed are in `status.ts`.
  */
 import { randomFillSync } from 'node:crypto'
 import { createBarrier, keySpace } from '../barrier/index.ts'
@@ -30,40 +30,40 @@ import type { About } from './system-host.ts'
 export interface CoreOptions {
   readonly storage: PhysicalStorage
   readonly storageType: 'inmem' | 'lmdb'
-  /** Unix milliseconds, not running back. Default: the system clock, made steady (`clock.ts`). */
+  /** Returns Unix milliseconds and never goes backwards. Default: the steady system clock from `clock.ts`. */
   readonly now?: () => number
-  /** Default: the system's generator. */
+  /** Default: the system's random number generator. */
   readonly random?: (bytes: number) => Buffer
-  /** Absolute folders in which audit files may lie. Default: none. */
+  /** Absolute paths of the folders where audit files are allowed. Default: none. */
   readonly auditFolders?: readonly string[]
-  /** What audit devices may use of this process. */
+  /** This process's resources and limits for audit devices. */
   readonly auditPlace?: AuditPlace
-  /** How long tokens live when neither mount nor request says it. Default: Vault's, 768 h each. */
+  /** Token TTLs to use when neither the mount nor the request sets them. Default: 768 hours each, as in Vault. */
   readonly leaseTtl?: LeaseTtl
-  /** What the server was started with, for `sys/config/state/sanitized`: no secret. */
+  /** The startup configuration, for `sys/config/state/sanitized`. Must not contain secrets. */
   readonly configState?: JsonObject
-  /** Told of what happens. Default: nobody is. */
+  /** Receives server events. By default they are discarded. */
   readonly report?: Report
-  /** Of the log that the program keeps. Default: it keeps none, and there is no `sys/loggers`. */
+  /** Controls the host program's log levels. If omitted, `sys/loggers` is unavailable. */
   readonly loggers?: LoggersPort | undefined
-  /** Of the program that the server is part of, for `sys/plenum/status`. */
+  /** The host program's version, for `sys/plenum/status`. */
   readonly version?: string
-  /** Where it listens, for `sys/plenum/status`. */
+  /** Returns the listener addresses, for `sys/plenum/status`. */
   readonly listeners?: () => readonly string[]
-  /** Whether who fails to log in too often is locked out for a while. Default: yes. */
+  /** Whether to temporarily lock out users after repeated failed logins. Default: true. */
   readonly userLockout?: boolean
-  /** After how many failures, and for how long. Default: Vault's. */
+  /** The lockout threshold and durations. Default: the same as Vault. */
   readonly userLockoutSettings?: UserLockoutSettings | undefined
-  /** Between two rounds of removing expired tokens from the store and looking at the key's age, in ms. Default 30,000. */
+  /** Interval in milliseconds for purging expired tokens and checking whether key rotation is due. Default: 30,000. */
   readonly sweepEveryMs?: number
 }
 
 export interface InitializeOptions {
   readonly shares: number
   readonly threshold: number
-  /** Called with the unseal keys and the root token before anything is written; if it rejects, nothing is. */
+  /** Called with the unseal keys and the root token before anything is written. If it rejects, nothing is written. */
   readonly beforeCommit?: ((keys: readonly Buffer[], storeId: string, rootToken: string) => Promise<void>) | undefined
-  /** What it begins with, of another store. Default: nothing. */
+  /** Initial contents, copied from another store. Default: empty. */
   readonly content?: Content | undefined
 }
 
@@ -71,37 +71,39 @@ export interface Core {
   handle(request: CoreRequest): CoreReply | Promise<CoreReply>
   readonly initialized: boolean
   readonly sealed: boolean
-  /** Whose web pages may ask; `undefined` for nobody's, and while sealed. All headers that they may send. */
+  /**
+   * The CORS settings, with the full list of allowed headers. `undefined` if CORS is disabled or the server is sealed.
+   */
   readonly cors: CorsConfig | undefined
   /** Empty while uninitialised. */
   readonly storeId: string
-  /** All that it holds but tokens, for another store to begin with. @throws {BarrierError} while sealed */
+  /** Returns all stored data except tokens, to initialize another store. @throws {BarrierError} while sealed */
   content(): Content
   /** Leaves the server sealed, as Vault does. A crash leaves it uninitialised or fully initialised. */
   initialize(options: InitializeOptions): Promise<{ readonly keys: readonly Buffer[]; readonly rootToken: string }>
-  /** @throws when the key is not this store's, or audit devices are enabled and none can be opened. */
+  /** @throws if the key does not belong to this store, or if audit devices are enabled but none can be opened. */
   unsealWithKey(key: Buffer): Promise<void>
-  /** How many shares make the unseal key; 0 while uninitialised. */
+  /** Number of key shares required to unseal. 0 while uninitialised. */
   readonly threshold: number
   /**
-   * A new root token for whoever holds the unseal key: what `sys/generate-root` gives a quorum and a token with sudo.
-   * The audit devices record it as a request of that path, without a caller.
+   * Creates a root token for the holder of the unseal key. Over HTTP, `sys/generate-root` does the same but requires a
+   * quorum and a sudo token. The audit log records this as a request to that path with no caller.
    */
   generateRootToken(key: Buffer): Promise<string>
   seal(): Promise<void>
-  /** Audit devices open anew what they write to, as Vault's on SIGHUP. One that cannot is reported. */
+  /** Reopens all audit devices, as Vault does on SIGHUP. Failures are reported as events. */
   reopenAudit(): void
   /**
-   * What is done every `sweepEveryMs`, now: expired tokens leave the store, a key that has served its time is replaced.
-   * For whoever moves the clock. Nothing while sealed.
+   * Runs the periodic sweep immediately: purges expired tokens and rotates the key if due. Intended for callers that
+   * advance the clock themselves. Does nothing while sealed.
    */
   tidyUp(): Promise<void>
-  /** Each audit device since the server was unsealed. Empty while sealed. */
+  /** Returns the status of each audit device since the last unseal. Empty while sealed. */
   auditStatus(): readonly AuditDeviceReport[]
   close(): Promise<void>
 }
 
-/** By the machine's clock that never goes back, in ms. */
+/** Reads the monotonic clock, in milliseconds. */
 const elapsed = (): number => performance.now()
 
 export function createCore(options: CoreOptions): Core {
@@ -120,7 +122,7 @@ export function createCore(options: CoreOptions): Core {
   const activity = new Activity()
   const { configState = {} } = options
   let session: Session | undefined
-  /** Two who unseal at once get one session. */
+  /** Shared by concurrent unseal calls, so that they open only one session. */
   let opening: Promise<void> | undefined
   let sweeper: NodeJS.Timeout | undefined
 
@@ -184,8 +186,8 @@ export function createCore(options: CoreOptions): Core {
   }
 
   /**
-   * Expired tokens are dead already; this only frees their space, a bounded piece at a time. And a key that has served
-   * its time is replaced.
+   * Rotates the encryption key if due, and purges expired tokens in bounded batches. Expired tokens are already
+   * invalid, so the purge only frees space.
    */
   async function tidyUp(current: Session): Promise<void> {
     try {
@@ -198,7 +200,7 @@ export function createCore(options: CoreOptions): Core {
       } while (removed > 0)
       if (count > 0) report({ kind: 'tokens-expired', count })
     } catch (error) {
-      // Sealed meanwhile: the next session goes on where this one stopped.
+      // Ignore the error if the server was sealed during the sweep. The next session resumes the work.
       if (session === current) reportBug(error)
     }
   }
@@ -222,7 +224,7 @@ export function createCore(options: CoreOptions): Core {
     beforeCommit,
     content,
   }: InitializeOptions): Promise<{ keys: readonly Buffer[]; rootToken: string }> {
-    // Everything happens on a staged storage with a barrier of its own; one commit at the end makes it real.
+    // Initialization runs on staged storage with its own barrier, and one final commit makes it permanent.
     const staged = stageStorage(storage)
     const newBarrier = createBarrier({ lower: staged, random, now })
     const newSeal = createSeal({ lower: staged, barrier: newBarrier, random })
@@ -303,7 +305,7 @@ export function createCore(options: CoreOptions): Core {
   }
 }
 
-/** What comes of it may become a key. */
+/** Returns random bytes in memory that can be wiped, because they may be used as a key. */
 function systemRandom(bytes: number): Buffer {
   return randomFillSync(keySpace(bytes))
 }

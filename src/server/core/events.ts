@@ -1,26 +1,26 @@
 /**
- * What happens in a server, for whoever runs it. Data, not words: how it is told is decided at the edge (a log, a screen,
- * nothing).
+ * Server events for the operator. Events are structured data, and the host program decides how to present them (in a
+ * log, on screen, or not at all).
  *
- * Invariant (S10): an event holds nothing that a client sent, but for the paths of mounts and of audit devices and the names
- * of roles, which an administrator chose; so no log can say a value, a token or what lies below a mount. An `error` is the exception, whose
- * text may hold anything: it is shown only as `terminal/error-reason.ts` lets it through.
+ * Invariant (S10): events contain no client input, except the mount paths, audit device paths and role names that an
+ * administrator chose. Logs therefore cannot reveal a value, a token or a path under a mount. The exception is `error`,
+ * whose message may contain anything, so it must be filtered through `terminal/error-reason.ts`.
  */
 import type { AuditEvent, Notice } from '../audit/index.ts'
 import type { LoginFlaw } from '../logical/index.ts'
 import type { Exchange } from './exchange.ts'
 
-/** Why something was refused before it was any request of the API. */
+/** The reason that a request was rejected before it reached the API. */
 export type Flaw =
-  /** No parser of HTTP takes it. */
+  /** The request is not valid HTTP. */
   | 'framing'
-  /** The handshake failed. */
+  /** The TLS handshake failed. */
   | 'tls'
-  /** It did not arrive in time. */
+  /** The request did not arrive before the timeout. */
   | 'late'
-  /** Streams of one HTTP/2 connection were reset or overran, again and again. */
+  /** An HTTP/2 connection repeatedly reset streams or exceeded their limits. */
   | 'resets'
-  /** Its X-Forwarded-For, or the lack of it where it is asked for. */
+  /** The X-Forwarded-For header was rejected, or was required but missing. */
   | 'source'
   | 'method'
   | 'path'
@@ -30,13 +30,16 @@ export type Flaw =
 
 export interface MalformedRequest {
   readonly flaw: Flaw
-  /** 0 where there was no answer. */
+  /** The HTTP status, or 0 if no response was sent. */
   readonly status: number
-  /** Of OpenSSL or of the parser: `ERR_SSL_WRONG_VERSION_NUMBER`, `HPE_INVALID_METHOD`. Empty where neither refused it. */
+  /**
+   * The OpenSSL or HTTP parser error code, such as `ERR_SSL_WRONG_VERSION_NUMBER` or `HPE_INVALID_METHOD`. Empty for
+   * other causes.
+   */
   readonly code: string
-  /** Of the socket. Empty for a Unix socket, and for a connection that is gone. */
+  /** The socket's remote address. Empty for a Unix socket or a closed connection. */
   readonly address: string
-  /** How many others there were since the last one that was told. */
+  /** Number of malformed requests that were not reported since the previous event. */
   readonly untold: number
 }
 
@@ -47,21 +50,21 @@ export type ServerEvent =
   | { readonly kind: 'unseal-progress'; readonly progress: number; readonly threshold: number }
   | { readonly kind: 'unsealed' }
   | { readonly kind: 'sealed' }
-  /** `path` with `auth/` where it belongs, and with a trailing slash. */
+  /** `path` ends in a slash and, for auth mounts, starts with `auth/`. */
   | { readonly kind: 'mount-made'; readonly path: string; readonly type: string }
   | { readonly kind: 'mount-removed'; readonly path: string; readonly type: string }
   | { readonly kind: 'mount-moved'; readonly from: string; readonly to: string }
   | { readonly kind: 'audit-enabled'; readonly path: string; readonly type: string }
   | { readonly kind: 'audit-disabled'; readonly path: string; readonly type: string }
-  /** At the unsealing. */
+  /** Emitted for each audit device that is opened during unseal. */
   | { readonly kind: 'audit-opened'; readonly path: string; readonly type: string }
-  /** What whoever runs the server must know while entries are still stored. */
+  /** An audit condition that needs the operator's attention, although entries are still being written. */
   | ({ readonly kind: 'audit-notice' } & Notice)
   | ({ readonly kind: 'login-refused'; readonly mount: string } & LoginFlaw)
-  /** After too many failures in a row. `role` is empty where the auth method has none. */
+  /** A name was locked out after repeated failed logins. `role` is empty if the auth method has no roles. */
   | { readonly kind: 'login-locked'; readonly mount: string; readonly role: string; readonly seconds: number }
   | { readonly kind: 'tokens-expired'; readonly count: number }
-  /** `mount` is the path of the mount; empty where the request was for none. */
+  /** `mount` is the mount path, or empty if the request matched no mount. */
   | {
       readonly kind: 'slow-request'
       readonly requestId: string
@@ -69,9 +72,9 @@ export type ServerEvent =
       readonly mount: string
       readonly milliseconds: number
     }
-  /** No audit device hears of it. */
+  /** Malformed requests are not written to the audit log. */
   | ({ readonly kind: 'request-malformed' } & MalformedRequest)
-  /** A bug here, or a disk that is full: the client sees a bare 500. `requestId` is empty outside of a request. */
+  /** A server bug or a full disk. The client gets a generic 500. `requestId` is empty outside a request. */
   | { readonly kind: 'internal-error'; readonly error: unknown; readonly requestId: string }
 
 export type Report = (event: ServerEvent) => void

@@ -1,4 +1,4 @@
-/** One request on its way through the pipeline: what is known of it so far. Steps fill it in; nothing else changes it. */
+/** The state of one request as it passes through the pipeline. Only pipeline steps modify it. */
 import type { JsonObject } from '../../base/json/index.ts'
 import type { Operation, TokenEntry } from '../logical/index.ts'
 import type { Verdict } from '../quota/index.ts'
@@ -8,20 +8,20 @@ import type { CoreRequest } from './request.ts'
 export interface Exchange {
   readonly request: CoreRequest
   readonly id: string
-  /** Unix milliseconds of arrival. */
+  /** Arrival time, in Unix milliseconds. */
   readonly time: number
-  /** With the trailing slash that a list or scan carries. */
+  /** The request path. Ends in a slash for list and scan operations. */
   readonly path: string
   operation: Operation | 'help'
   data: JsonObject | undefined
-  /** How long the answer is to lie wrapped, in seconds; 0: it goes out as it is. */
+  /** The response-wrapping TTL in seconds. 0 means that the response is not wrapped. */
   readonly wrapTtl: number
   mounted: Mounted | undefined
-  /** The path below the mount. */
+  /** The path relative to the mount. */
   rest: string
-  /** The path needs no token: no policy is asked. */
+  /** True if the path is unauthenticated, so no token or policy is checked. */
   open: boolean
-  /** What a rate limit said of it; `undefined` before it was asked. */
+  /** The result of the rate limit check, or `undefined` before that check. */
   limit: Verdict | undefined
   caller: TokenEntry | undefined
   sudo: boolean

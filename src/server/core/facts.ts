@@ -1,4 +1,4 @@
-/** The server and its machine as `sys/host-info`, `sys/metrics` and their neighbours tell of them. */
+/** Collects server and host information for `sys/host-info`, `sys/metrics` and related endpoints. */
 import { arch, cpus, freemem, platform, release, totalmem, uptime } from 'node:os'
 import type { AuditBroker, AuditDeviceStatus } from '../audit/index.ts'
 import type { FactsPort } from '../engines/system/index.ts'
@@ -20,17 +20,17 @@ interface FactSources {
   readonly versions: Setting<readonly InstalledVersion[]>
   readonly config: JsonObject
   readonly now: () => number
-  /** For the times of `activity`. */
+  /** The monotonic clock used for the request durations in `activity`. */
   readonly elapsed: () => number
 }
 
 export interface InstalledVersion {
   readonly version: string
-  /** Unix milliseconds. */
+  /** When this version first ran on the store, in Unix milliseconds. */
   readonly installed: number
 }
 
-/** Counting goes over the keys of every token: not more often than this for whoever only watches. */
+/** Counting tokens scans every token key, so monitoring endpoints recount at most this often. */
 const COUNT_EVERY_MS = 60_000
 
 export function createFacts({
@@ -89,7 +89,7 @@ function hostFacts(): JsonObject {
   }
 }
 
-/** Every version that has served this store, the oldest first. */
+/** Appends the current version to the store's version history (oldest first), if it has changed. */
 export async function noteVersion(versions: Setting<readonly InstalledVersion[]>, installed: number): Promise<void> {
   if (versions.get().at(-1)?.version === VAULT_VERSION) return
   await versions.change((before) => [...before, { version: VAULT_VERSION, installed }])

@@ -1,6 +1,6 @@
 /**
- * One request between the door of the core and the pipeline: what is refused before anyone is asked who they are, what the
- * pipeline is given, and what is noted of it: that it is under way, that it took long, how it ended.
+ * Runs one request through the pipeline. Rejects some requests before authentication, builds the `Exchange`, and
+ * records that the request is in flight, whether it was slow, and its status.
  */
 import { randomUUID } from 'node:crypto'
 import type { JsonObject } from '../../base/json/index.ts'
@@ -25,22 +25,22 @@ const OPERATIONS: Readonly<Record<Exclude<CoreMethod, 'HEAD'>, Operation | 'help
   DELETE: 'delete',
 }
 
-/** Any text of the parameter says yes, as in Vault. */
+/** Any non-empty value of the `help` parameter counts as true, as in Vault. */
 function asksForHelp({ method, query }: CoreRequest): boolean {
   const help = query?.['help']
   return method === 'GET' && help !== undefined && help !== ''
 }
 
 interface Surroundings {
-  /** Unix milliseconds. */
+  /** The request's arrival time, in Unix milliseconds. */
   readonly time: number
-  /** A clock that never goes back, in ms, from anywhere on. */
+  /** A monotonic clock, in milliseconds. */
   readonly elapsed: () => number
   readonly activity: Activity
   readonly report: Report
 }
 
-/** One request of an unsealed server. Never rejects. */
+/** Handles one request on an unsealed server. Never rejects. */
 export async function handleUnsealed(
   request: CoreRequest,
   session: Session,
@@ -74,7 +74,7 @@ export async function handleUnsealed(
   }
 }
 
-/** From its arrival, audit entries among it. */
+/** Threshold for reporting a slow request. Measured from arrival, including audit writes. */
 const SLOW_MS = 1000
 
 function reportSlow({ id, time, operation, mounted }: Exchange, now: number, report: Report): void {
@@ -83,7 +83,7 @@ function reportSlow({ id, time, operation, mounted }: Exchange, now: number, rep
   report({ kind: 'slow-request', requestId: id, operation, mount: mounted?.entry.path ?? '', milliseconds })
 }
 
-/** @throws {LogicalError} 400 for a wrapping header that cannot be read */
+/** @throws {LogicalError} 400 if the wrap TTL header is invalid */
 function exchangeOf(request: CoreRequest, id: string, time: number): Exchange {
   const operation = asksForHelp(request) ? 'help' : OPERATIONS[request.method === 'HEAD' ? 'GET' : request.method]
   return {
@@ -105,17 +105,17 @@ function exchangeOf(request: CoreRequest, id: string, time: number): Exchange {
   }
 }
 
-/** Ways to say that no namespace but the root is meant. */
+/** Matches the header values that refer to the root namespace. */
 const ROOT_NAMESPACE = /^\/?(?:root)?\/?$/
 
-/** What is refused before anyone is asked who they are. */
+/** Returns an error reply if the request can be rejected before authentication. */
 function refuseEarly({ method, namespace, contentType, body }: CoreRequest): CoreReply | undefined {
   const errors = (status: number, ...texts: string[]): CoreReply => ({
     status,
     body: `${JSON.stringify({ errors: texts })}\n`,
   })
   if (method === 'HEAD') return errors(405)
-  // Namespaces do not exist here: acting on the root instead would read or write the wrong secret.
+  // This server has no namespaces. Falling back to the root namespace would read or write the wrong secret.
   if (!ROOT_NAMESPACE.test(namespace)) return errors(404, 'namespace not found')
   if (method === 'PATCH') return refusePatch(contentType, body, errors)
   return undefined

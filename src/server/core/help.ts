@@ -1,13 +1,13 @@
 /**
- * What there is, told from the tables that requests are routed by, as text: `?help=1` and HELP (S50).
+ * Generates the help text for `?help=1` and HELP requests from the routing tables (S50).
  *
- * Pure: a mount and a path in, the answer out. The same as a document for programs is `openapi.ts`.
+ * Pure: takes a mount and a path, and returns the response. `openapi.ts` generates the machine-readable equivalent.
  */
 import type { JsonObject } from '../../base/json/index.ts'
 import { type Backend, type Field, pathTemplates, type PathShape, unsupportedPath } from '../logical/index.ts'
 import { documentOf, type DescribedMount } from './openapi.ts'
 
-/** In Vault's shape. @throws {LogicalError} 404 when the backend has no such path */
+/** Returns help for a path, in Vault's response format. @throws {LogicalError} 404 if the backend has no such path */
 export function helpFor(mount: DescribedMount, rest: string): JsonObject {
   const { routes = [] } = mount.backend.handle
   const found =
@@ -48,7 +48,7 @@ function helpOfRoute({ path, backend }: DescribedMount, rest: string, route: Pat
     ...(route.about === undefined ? [] : [route.about]),
     ...(fields.length === 0 && route.arbitrary !== true ? [] : ['## PARAMETERS']),
     ...fields.sort(([a], [b]) => (a < b ? -1 : 1)).map(parameter),
-    ...(route.arbitrary === true ? ['    any others: they are what is kept or sent on.'] : []),
+    ...(route.arbitrary === true ? ['    Any other parameters are stored or passed on as given.'] : []),
     '## OPERATIONS',
     `    ${operationsOf(route)}`,
   ].join('\n\n')

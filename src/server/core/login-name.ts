@@ -1,7 +1,7 @@
 import type { LoginName } from '../logical/index.ts'
 import type { Exchange } from './exchange.ts'
 
-/** In whose name a request logs in; `undefined` where it is no login, or the auth method knows no names. */
+/** Returns the name that a request logs in as. `undefined` if it is not a login or the auth method provides no name. */
 export function loginNameOf({ mounted, open, operation, rest, data }: Exchange): LoginName | undefined {
   if (mounted === undefined || !open || operation !== 'update') return undefined
   const alias = mounted.backend.aliasOf?.(rest, data ?? {})

@@ -1,8 +1,8 @@
 /**
- * Logging in: the auth method's verdict, counted for the user's lockout.
+ * Runs a login through its auth method and counts failures for user lockout.
  *
- * Invariant: the lock is asked before the method, which then does no work, and again after it: of guesses that are made
- * at the same time no more are answered than of guesses one by one (S2).
+ * Invariant: the lockout is checked before the auth method runs, so a locked user costs no work, and again afterwards.
+ * Concurrent guesses therefore get no more results than sequential guesses would (S2).
  */
 import { LogicalError, type LogicalResponse, type LoginName, permissionDenied } from '../logical/index.ts'
 import type { Exchange } from './exchange.ts'
@@ -11,7 +11,7 @@ import type { MountEntry } from './mounts.ts'
 import { performRequest } from './perform.ts'
 import type { Session } from './session.ts'
 
-/** For requests on open paths; those that are no login go through as they are. */
+/** Handles a request to an unauthenticated path. Requests that are not logins skip the lockout checks. */
 export function performLogin(exchange: Exchange, session: Session): LogicalResponse | Promise<LogicalResponse> {
   const { mounted } = exchange
   const name = session.lockout === undefined ? undefined : loginNameOf(exchange)

@@ -1,9 +1,8 @@
 /**
- * The mount table: which backend answers below which path.
+ * The mount table, which maps path prefixes to backends.
  *
- * Invariant: a mount is persisted before it is served and gone from the table before its data is deleted, so a crash
- * leaves at worst data that no path reaches. Mount paths end in `/`, never overlap, and never lie over or under the
- * system's own (S41).
+ * Invariant: a mount is persisted before it is served, and removed from the table before its data is deleted. At worst,
+ * a crash leaves unreachable data. Mount paths end in `/` and never overlap each other or the built-in mounts (S41).
  */
 import { invalidRequest, LogicalError } from '../logical/index.ts'
 import type { Backend } from '../logical/index.ts'
@@ -14,9 +13,9 @@ import type { Report } from './events.ts'
 
 export type MountClass = 'secret' | 'auth' | 'system'
 
-/** As stored. TTLs in seconds; 0 inherits the system's. */
+/** A mount as it is stored. TTLs are in seconds, and 0 inherits the system value. */
 export interface MountEntry {
-  /** `secret/`, `auth/approle/` */
+  /** The mount path, for example `secret/` or `auth/approle/`. */
   readonly path: string
   readonly class: MountClass
   readonly type: string
@@ -36,34 +35,37 @@ export interface Mounted {
 }
 
 /**
- * Stored at `core/mounts`: `{"version":1,"mounts":[MountEntry, ...],"tuned":[MountEntry, ...]}`; `tuned` are those of the
- * system's own mounts that somebody changed, of which only what can be changed counts.
+ * The table is stored at `core/mounts` as `{"version":1,"mounts":[MountEntry, ...],"tuned":[MountEntry, ...]}`. `tuned`
+ * lists the built-in mounts that were tuned. Only their tunable fields are read back.
  */
 const TABLE_KEY = 'mounts'
 const TABLE_VERSION = 1
 
-/** The system's own mounts, which are always there and never stored. */
+/** The built-in mounts, which always exist and are not stored in the table's `mounts` list. */
 const FIXED: ReadonlySet<string> = new Set(['sys/', 'cubbyhole/', 'auth/token/'])
 const RESERVED = ['sys/', 'auth/token/', 'cubbyhole/', 'identity/', 'audit/']
 
 type NewMount = Omit<MountEntry, 'uuid' | 'accessor'>
 type Changes = Partial<Pick<MountEntry, 'description' | 'config' | 'options'>>
 
-/** An entry as any Plenum wrote it: settings that came later have their defaults. */
+/**
+ * A mount entry as written by any Plenum version. Settings added in later versions may be missing and get their
+ * defaults.
+ */
 type StoredEntry = Omit<MountEntry, 'local' | 'sealWrap' | 'externalEntropyAccess' | 'config'> &
   Partial<Pick<MountEntry, 'local' | 'sealWrap' | 'externalEntropyAccess'>> & { readonly config: Partial<MountConfig> }
 
-/** The stored table is not one that this server can serve. It stays sealed. */
+/** This server cannot load the stored mount table, so it stays sealed. */
 export class MountTableError extends Error {
   readonly code = 'mount-table'
 }
 
 export interface MountTableOptions {
-  /** The view `core/`. */
+  /** The storage view for `core/`. */
   readonly storage: Storage
-  /** Makes the backend of a mount; `undefined` for a type that this server does not have. */
+  /** Creates a mount's backend. Returns `undefined` for an unsupported type. */
   readonly create: (entry: MountEntry) => Backend | undefined
-  /** Removes all that a mount stored. */
+  /** Deletes all of a mount's data. */
   readonly erase: (entry: MountEntry) => Promise<void>
   readonly random: (bytes: number) => Buffer
   readonly uuid: () => string
@@ -73,9 +75,9 @@ export interface MountTableOptions {
 export class MountTable {
   readonly #options: MountTableOptions
   readonly #mounts = new Map<string, Mounted>()
-  /** The table is one document: changes of it wait for each other. */
+  /** The table is stored as one document, so changes are serialized. */
   readonly #turns = new Turns()
-  /** Of the system's own mounts those that were changed. */
+  /** Paths of the built-in mounts that have been tuned. */
   readonly #tuned = new Set<string>()
   #longest = 0
 
@@ -94,7 +96,7 @@ export class MountTable {
     }
     if (table.version !== TABLE_VERSION) {
       throw new MountTableError(
-        `the mount table is of version ${table.version} and this server reads ${TABLE_VERSION}: use the Plenum that wrote it`,
+        `the mount table has format version ${table.version}, but this server supports version ${TABLE_VERSION}: use the Plenum version that wrote it`,
       )
     }
     for (const stored of table.mounts) {
@@ -102,7 +104,7 @@ export class MountTable {
       const backend = this.#options.create(entry)
       if (backend === undefined) {
         throw new MountTableError(
-          `the mount table holds ${entry.path} of type ${entry.type}, which this server does not have: use the Plenum that wrote it`,
+          `mount ${entry.path} has type ${entry.type}, which this server does not support: use the Plenum version that created it`,
         )
       }
       this.#serve({ entry, backend })
@@ -116,12 +118,12 @@ export class MountTable {
     }
   }
 
-  /** A mount of the system itself: always there, before `load`. Only what is tuned of it is stored. */
+  /** Adds a built-in mount. Call this before `load`. Only the mount's tuned settings are stored. */
   addFixed(entry: MountEntry, backend: Backend): void {
     this.#serve({ entry, backend })
   }
 
-  /** The mount with the longest path that `path` lies in; a bare `secret` is in `secret/`. */
+  /** Finds the mount with the longest prefix of `path`. A bare `secret` matches the mount `secret/`. */
   route(path: string): { readonly mounted: Mounted; readonly rest: string } | undefined {
     let end = Math.min(path.length, this.#longest)
     while (end > 0) {
@@ -139,18 +141,18 @@ export class MountTable {
     return this.#mounts.get(path)
   }
 
-  /** Sorted by path. */
+  /** Returns all mounts, sorted by path. */
   all(): Mounted[] {
     return [...this.#mounts.values()].sort((a, b) => (a.entry.path < b.entry.path ? -1 : 1))
   }
 
-  /** What the table says now of a mount, wherever it lies by now. */
+  /** Returns a mount's current entry by UUID, which also works after the mount has moved. */
   current(uuid: string): MountEntry | undefined {
     for (const { entry } of this.#mounts.values()) if (entry.uuid === uuid) return entry
     return undefined
   }
 
-  /** Sorted by path. */
+  /** Returns the auth mounts or all other mounts, sorted by path. */
   list(wanted: 'auth' | 'secret'): MountEntry[] {
     return [...this.#mounts.values()]
       .map(({ entry }) => entry)
@@ -158,7 +160,7 @@ export class MountTable {
       .sort((a, b) => (a.path < b.path ? -1 : 1))
   }
 
-  /** @throws {LogicalError} for a path that is taken, overlaps or is reserved, and for an unknown type. */
+  /** @throws {LogicalError} if the path is in use, overlaps another mount or is reserved, or if the type is unknown. */
   enable(mount: NewMount): Promise<void> {
     return this.#turns.run(TABLE_KEY, () => this.#enable(mount))
   }
@@ -178,10 +180,10 @@ export class MountTable {
     this.#options.report({ kind: 'mount-made', path: entry.path, type: entry.type })
   }
 
-  /** @throws {LogicalError} for a path that no mount may have, or that is taken by one other than `moving`. */
+  /** @throws {LogicalError} if the path is invalid, reserved, or in use by a mount other than `moving`. */
   #checkFree({ path, class: of }: Pick<MountEntry, 'path' | 'class'>, moving?: string): void {
     if (!/^[^\s/]+(?:\/[^\s/]+)*\/$/.test(path))
-      throw invalidRequest('mount path must not be empty or hold white space')
+      throw invalidRequest('mount path must not be empty or contain whitespace')
     const shown = of === 'auth' ? path.slice('auth/'.length) : path
     if (RESERVED.some((reserved) => path.startsWith(reserved)) || (of === 'secret' && path.startsWith('auth/'))) {
       throw new LogicalError('permission-denied', `cannot mount "${shown}"`, 'bare')
@@ -193,9 +195,9 @@ export class MountTable {
   }
 
   /**
-   * Gives a mount another path, with all that it holds; uuid and accessor stay, which are what its data lies under.
-   * `before` is what has to have happened when the new path is stored.
-   * @throws {LogicalError} when there is no such mount, it is the system's own, or the new path is not free
+   * Moves a mount to a new path. Its data stays in place, because it is stored under the UUID and accessor, which do
+   * not change. `before` runs before the new path is stored.
+   * @throws {LogicalError} if the mount does not exist or is built in, or if the new path is unavailable
    */
   move(from: string, to: string, before: () => Promise<void> = nothing): Promise<void> {
     return this.#turns.run(TABLE_KEY, async () => {
@@ -213,9 +215,9 @@ export class MountTable {
   }
 
   /**
-   * Nothing happens when there is no such mount. `before` is what has to have happened when it is gone from the stored
-   * table; requests do not reach the mount by then.
-   * @throws {LogicalError} for the system's own mounts.
+   * Removes a mount and its data, if the mount exists. `before` runs after the mount stops serving requests and before
+   * it is removed from the stored table.
+   * @throws {LogicalError} if the mount is built in.
    */
   disable(path: string, refusal: string, before: () => Promise<void> = nothing): Promise<void> {
     return this.#turns.run(TABLE_KEY, async () => {
@@ -227,7 +229,7 @@ export class MountTable {
         await before()
         await this.#store(this.#stored())
       } catch (error) {
-        // It is still in the stored table, so it is still served.
+        // The mount is still in the stored table, so resume serving it.
         this.#mounts.set(path, mounted)
         throw error
       }
@@ -236,7 +238,7 @@ export class MountTable {
     })
   }
 
-  /** `decide` sees the entry as it is once nobody else is changing the table. */
+  /** Updates a mount. `decide` is called with the current entry while the table lock is held. */
   change(path: string, decide: (entry: MountEntry) => Changes): Promise<void> {
     return this.#turns.run(TABLE_KEY, () => this.#change(path, decide))
   }
@@ -253,7 +255,7 @@ export class MountTable {
     }
   }
 
-  /** Another version of the engine takes over what the one before it stored. */
+  /** Switches a mount to another engine version, which takes over the existing data. */
   async #upgrade(before: Mounted, entry: MountEntry): Promise<void> {
     const { create } = this.#options
     const backend = create(entry)
@@ -262,7 +264,7 @@ export class MountTable {
       await before.backend.retire?.()
       await this.#storeChanged(entry)
     } catch (error) {
-      // Retired in vain: one like it serves on.
+      // The upgrade failed, but the old backend may already be retired. Serve a new instance of the old version.
       this.#serve({ entry: before.entry, backend: create(before.entry) ?? before.backend })
       throw error
     }

@@ -1,13 +1,13 @@
 /**
- * How many requests are inside a session, so that its audit devices close after the last entry and not before: the
- * request that seals the server still has its own answer to record.
+ * Counts the in-flight requests of a session, so that its audit devices are closed only after the last entry is
+ * written. For example, the request that seals the server must still log its own response.
  */
 export class Occupancy {
   readonly #onEmpty: () => void
   #inside = 0
   #ended = false
 
-  /** `onEmpty` is called once, when the session has ended and nobody is inside any more. */
+  /** `onEmpty` is called once, when the session has ended and no requests are in flight. */
   constructor(onEmpty: () => void) {
     this.#onEmpty = onEmpty
   }
@@ -25,7 +25,7 @@ export class Occupancy {
     if (this.#ended && this.#inside === 0) this.#onEmpty()
   }
 
-  /** Nobody enters any more. */
+  /** Marks the session as ended. No new requests start after this. */
   end(): void {
     this.#ended = true
     if (this.#inside === 0) this.#onEmpty()

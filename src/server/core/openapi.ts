@@ -1,8 +1,8 @@
 /**
- * What there is, told from the tables that requests are routed by, as an OpenAPI 3.0.2 document (S50).
+ * Generates an OpenAPI 3.0.2 document from the routing tables (S50).
  *
- * Pure: mounts in, a document out. Who may see a mount is decided by the caller. It says what requests may bring; what
- * answers hold it does not say.
+ * Pure: takes mounts and returns a document. The caller decides which mounts the client may see. The document describes
+ * request parameters, but not response bodies.
  */
 import type { JsonObject, JsonValue } from '../../base/json/index.ts'
 import {
@@ -16,7 +16,7 @@ import {
 import { VAULT_VERSION } from './vault-version.ts'
 
 export interface DescribedMount {
-  /** `secret/` */
+  /** The mount path, for example `secret/`. */
   readonly path: string
   readonly backend: Backend
 }
@@ -39,7 +39,7 @@ export function documentOf(described: readonly DescribedRoutes[]): JsonObject {
       if (Object.keys(route.operations).length === 0) continue
       for (const template of pathTemplates(route.pattern)) {
         const path = `/${mount.path}${template}`
-        // Paths that differ in the names of parameters alone are one and the same to a reader of the document.
+        // OpenAPI treats paths that differ only in parameter names as identical, so include only the first.
         const shape = path.replaceAll(/\{\w+\}/g, '{}')
         if (shapes.has(shape)) continue
         shapes.add(shape)
@@ -94,7 +94,7 @@ function pathItem(
   }
 }
 
-/** Vault's. */
+/** Returns the OpenAPI tag that Vault uses for the mount. */
 function tagOf(mount: string): 'system' | 'auth' | 'secrets' {
   if (mount === 'sys/') return 'system'
   return mount.startsWith('auth/') ? 'auth' : 'secrets'
@@ -165,7 +165,7 @@ function schemaOf({ type, deprecated }: Field): Record<string, JsonValue> {
   return { ...SCHEMAS[type], ...(deprecated === true ? { deprecated } : {}) }
 }
 
-/** `getSysMountsPath`; of paths that would have the same one, the later ones get a number. */
+/** Returns a generator of operation IDs such as `getSysMountsPath`. Duplicates get a numeric suffix. */
 function uniqueIds(): (method: HttpMethod, path: string) => string {
   const taken = new Set<string>()
   return (method, path) => {

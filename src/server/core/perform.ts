@@ -1,4 +1,4 @@
-/** What happens once a request is allowed: the backend, the token of a login, the end of a spent token. */
+/** Executes an authorized request: calls the backend, issues the token for a login, and revokes a used-up token. */
 import { type AuthBlock, invalidRequest, type LogicalResponse } from '../logical/index.ts'
 import { helpFor } from './help.ts'
 import type { Exchange } from './exchange.ts'
@@ -35,8 +35,9 @@ export async function issueToken(
   { grant, warnings = [] }: Extract<LogicalResponse, { kind: 'grant' }>,
 ): Promise<Outcome> {
   const mount = exchange.mounted?.entry
-  // Only an auth mount's open paths may log in: a grant from anywhere else is a bug, and gets no token (S19).
-  if (mount?.class !== 'auth' || !exchange.open) throw invalidRequest('this path does not log in')
+  // Only unauthenticated paths of an auth mount can log in. A grant from any other path is a bug and gets no token
+  // (S19).
+  if (mount?.class !== 'auth' || !exchange.open) throw invalidRequest('this path is not a login endpoint')
   const name = loginNameOf(exchange)
   const login: { auth: AuthBlock; warnings: readonly string[] } = await session.tokens.login(grant, {
     path: exchange.path,
@@ -48,9 +49,13 @@ export async function issueToken(
   return { kind: 'auth', auth: login.auth, warnings: [...warnings, ...login.warnings] }
 }
 
-/** A token whose last use this was is gone before the answer leaves, also when the answer is a refusal. */
+/**
+ * Revokes the caller's token if this request was its last use. Runs before the response is sent, even an error
+ * response.
+ */
 export async function retireSpentToken({ caller }: Exchange, session: Session): Promise<void> {
-  // This request has sealed the server: the token stays in the store as one that is spent, which nobody can use.
+  // This request sealed the server, so the token cannot be revoked. It stays stored with no uses left, which makes it
+  // unusable.
   if (session.occupancy.ended) return
   if (caller !== undefined && session.tokens.isSpent(caller)) await session.tokens.revoke(caller)
 }

@@ -1,10 +1,10 @@
 /**
- * The pipeline: every request below `/v1/` but the few that answer while sealed goes through these steps, in this
- * order.
+ * The request pipeline. Every request under `/v1/` goes through these steps in order, except for the few endpoints that
+ * work while sealed.
  *
- * Invariant: a backend is reached only through here, after the token, the policy and the audit device have agreed, and
- * an answer leaves only after its audit entry is stored. A refusal is audited like an answer. Fail closed: an error in
- * any step refuses the request.
+ * Invariant: backends are reachable only through the pipeline, after the token, policy and audit steps succeed. A
+ * response is sent only after its audit entry is stored, and rejected requests are audited too. The pipeline fails
+ * closed: an error in any step rejects the request.
  */
 import type { AuditedRequest, AuditedResponse } from '../audit/index.ts'
 import {
@@ -33,21 +33,21 @@ interface Refused {
   readonly error: unknown
 }
 
-/** May refuse the request. Nothing here has an effect, but for the use that a limited token spends. */
+/** The checks that can reject a request. Their only side effect is to consume a use of a limited-use token. */
 export const JUDGE: readonly Step[] = [
   { name: 'find-mount', run: findMount },
   { name: 'limit-rate', run: limitRate },
   { name: 'check-wrapping-token', run: checkWrappingToken },
   { name: 'authenticate', run: authenticate },
-  // Also for requests that are refused further down: a limited token pays for asking.
+  // A use is consumed even if a later step rejects the request.
   { name: 'consume-use', run: consumeUse },
   { name: 'decide-create-or-update', run: decideCreateOrUpdate },
   { name: 'authorize', run: authorize },
-  // After the policy: only who may ask learns that there is nothing.
+  // Runs after the policy check, so that only authorized callers learn that a mount does not exist.
   { name: 'require-mount', run: requireMount },
 ]
 
-/** Runs one request. Never rejects for what a client can cause: that is an outcome of kind `refused`. */
+/** Runs one request. Errors that a client can cause are returned as a `refused` outcome, never thrown. */
 export async function runPipeline(exchange: Exchange, session: Session): Promise<Outcome | Refused> {
   const refusal = await judge(exchange, session)
   const outcome = await execute(exchange, session, refusal)
@@ -58,14 +58,14 @@ export async function runPipeline(exchange: Exchange, session: Session): Promise
 async function execute(exchange: Exchange, session: Session, refusal: Refused | undefined): Promise<Outcome | Refused> {
   const { audit } = session
   if (!audit.enabled) return refusal ?? perform(exchange, session)
-  // A flood must not fill the log's disk, unless it was asked for.
+  // Rate-limited requests are not audited unless configured, so that a flood cannot fill the audit log's disk.
   if (exchange.limit?.kind === 'exceeded' && refusal !== undefined && !session.rateLimits.config.auditRefusals)
     return refusal
 
   const audited = auditedRequest(exchange, session)
   const refused = refusal === undefined ? undefined : errorText(refusal.error)
   if (refusal !== undefined || hasNoEffect(exchange)) {
-    // Nothing changes, so both entries may be stored at once; nothing is answered before they are.
+    // The request changes nothing, so both audit entries can be written together, still before the response is sent.
     const outcome = refusal ?? (await perform(exchange, session))
     const { response, error } = auditedResponse(outcome, session.now())
     await audit.exchange(audited, refused, response, error)
@@ -101,7 +101,7 @@ async function perform(exchange: Exchange, session: Session): Promise<Outcome | 
 }
 
 function hasNoEffect({ operation, caller, wrapTtl }: Exchange): boolean {
-  // Wrapping makes a token, whatever is wrapped.
+  // Response wrapping creates a token, even for a read.
   if (wrapTtl > 0) return false
   return isReading(operation) && (caller === undefined || caller.numUses === 0)
 }
@@ -149,7 +149,10 @@ function auditedResponse(outcome: Outcome | Refused, time: number): Recorded {
   }
 }
 
-/** What the log says of an error: the client's text, or nothing in particular for a bug, whose text may hold anything. */
+/**
+ * Returns the error message for the audit log. Unexpected errors get a generic message, because theirs could contain
+ * secrets.
+ */
 function errorText(error: unknown): string {
   return clientErrorOf(error)?.clientText ?? 'internal error'
 }

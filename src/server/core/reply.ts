@@ -1,4 +1,7 @@
-/** Outcomes as replies: the envelope, 204, 404, and the one place where an error becomes a status. */
+/**
+ * Converts outcomes to HTTP replies (the response envelope, 204, 404). This is the only place that maps errors to
+ * status codes.
+ */
 import { BarrierError } from '../barrier/index.ts'
 import { type JsonObject, stringifyJson } from '../../base/json/index.ts'
 import { formatInstant } from '../logical/duration.ts'
@@ -7,12 +10,12 @@ import type { Verdict } from '../quota/index.ts'
 import { StorageKeyError, StoreError } from '../storage/index.ts'
 import type { CoreReply } from './request.ts'
 
-/** A backend's answer after the pipeline has turned a grant into a token. */
+/** A backend's response, after the pipeline has turned any login grant into a token. */
 export type Outcome = Exclude<LogicalResponse, { kind: 'grant' }>
 
 const EMPTY_ERRORS = '{"errors":[]}\n'
 
-/** Routes whose data also stands at the top level, where old clients look for it. */
+/** Routes whose data is also copied to the top level of the response, where older clients expect it. */
 const FLATTENED =
   /^sys\/(?:audit|audit-hash\/.+|auth(?:\/.+)?|capabilities(?:-self|-accessor)?|ha-status|key-status|mounts(?:\/.+)?|policy(?:\/.*)?|rekey\/backup|remount|config\/cors|config\/auditing\/request-headers)$/
 
@@ -21,7 +24,7 @@ export interface ReplyContext {
   readonly path: string
   readonly operation: Operation | 'help'
   readonly mountType: string
-  /** Of the mount, in seconds. */
+  /** The mount's default lease TTL, in seconds. */
   readonly defaultLeaseTtl: number
 }
 
@@ -60,7 +63,7 @@ export function replyTo(outcome: Outcome, context: ReplyContext): CoreReply {
   }
 }
 
-/** Whether an operation only looks. */
+/** Checks whether an operation is read-only. */
 export function isReading(operation: Operation | 'help'): boolean {
   return operation === 'read' || operation === 'list' || operation === 'scan' || operation === 'help'
 }
@@ -76,7 +79,7 @@ export function dataOf(outcome: Outcome): JsonObject | undefined {
     case 'list':
       return Object.assign(Object.create(null) as JsonObject, outcome.more, { keys: [...outcome.keys] })
     case 'raw':
-      // One text: hashed as a whole, nothing of it stands in clear (S11).
+      // The body is a single string, so the audit log hashes all of it and none of it appears in plaintext (S11).
       return {
         http_content_type: outcome.contentType ?? 'application/json',
         http_raw_body: outcome.body,
@@ -91,27 +94,31 @@ export function dataOf(outcome: Outcome): JsonObject | undefined {
   }
 }
 
-/** 404 that says nothing. */
+/** Checks whether a reply is a 404 with an empty error list. */
 export function isEmptyReply(reply: CoreReply): boolean {
   return reply.body === EMPTY_ERRORS
 }
 
-/** What a client is told of an error, and the audit log; `undefined` for a bug, whose text may hold anything. */
+/**
+ * Returns the error to show to the client and in the audit log. Returns `undefined` for an unexpected error, whose
+ * message could contain secrets.
+ */
 export function clientErrorOf(error: unknown): LogicalError | undefined {
   if (error instanceof LogicalError) return error
-  // A name that no store can hold: the client's doing, wherever it was noticed.
+  // An invalid storage key is a client error, regardless of which layer detected it.
   if (error instanceof StorageKeyError) return new LogicalError('invalid-request', error.message, 'bare')
-  // Sealed while the request was under way, or a snapshot took the content's place.
+  // The server was sealed, or a snapshot replaced the store, while the request was in flight.
   const sealed =
     (error instanceof BarrierError && error.code === 'barrier-sealed') ||
     (error instanceof StoreError && error.code === 'store-replaced')
   return sealed ? new LogicalError('sealed', 'Vault is sealed', 'bare') : undefined
 }
 
-/** Every error that nothing can be told of is a bug: a bare 500, the cause told to `report`. */
+/** Converts an error to a reply. An unexpected error is passed to `report`, and the client gets a generic 500. */
 export function replyToError(error: unknown, report: (error: unknown) => void): CoreReply {
-  const told = clientErrorOf(error)
-  if (told !== undefined) return { status: told.status, body: `${JSON.stringify({ errors: [told.clientText] })}\n` }
+  const clientError = clientErrorOf(error)
+  if (clientError !== undefined)
+    return { status: clientError.status, body: `${JSON.stringify({ errors: [clientError.clientText] })}\n` }
   report(error)
   return {
     status: 500,
@@ -134,7 +141,9 @@ function envelope(
   return { status, body: `${text}${data !== null && FLATTENED.test(context.path) ? flattened(data) : ''}}\n` }
 }
 
-/** The request's own id is in the answer that was wrapped. */
+/**
+ * Builds the reply for a wrapped response. `request_id` is empty, because the real ID is inside the wrapped response.
+ */
 function wrappedReply(info: WrapInfo): CoreReply {
   return rawReply(200, {
     request_id: '',
@@ -196,9 +205,9 @@ function wireAuth(auth: AuthBlock): Record<string, unknown> {
   }
 }
 
-/** What a rate limit leaves, where that was asked for. */
-export function withLimit(reply: CoreReply, verdict: Verdict | undefined, told: boolean): CoreReply {
-  if (!told || verdict === undefined || verdict.kind === 'unlimited') return reply
+/** Adds the rate limit headers to a reply, if they are enabled. */
+export function withLimit(reply: CoreReply, verdict: Verdict | undefined, headersEnabled: boolean): CoreReply {
+  if (!headersEnabled || verdict === undefined || verdict.kind === 'unlimited') return reply
   const wait = String(verdict.waitSeconds)
   return {
     ...reply,
@@ -215,7 +224,7 @@ export function withLimit(reply: CoreReply, verdict: Verdict | undefined, told: 
   }
 }
 
-/** Plain JSON of a raw reply (`sys/health` and its like). */
+/** Builds a plain JSON reply with no envelope, for endpoints such as `sys/health`. */
 export function rawReply(status: number, value: Readonly<Record<string, unknown>>): CoreReply {
   return { status, body: `${JSON.stringify(value)}\n` }
 }

@@ -1,4 +1,4 @@
-/** What the front gives to the core, and what it gets back. */
+/** Request and response types between the HTTP layer and the core. */
 import type { JsonObject } from '../../base/json/index.ts'
 import type { ByteStream } from '../logical/index.ts'
 
@@ -6,21 +6,21 @@ export type CoreMethod = 'GET' | 'HEAD' | 'HELP' | 'LIST' | 'SCAN' | 'POST' | 'P
 
 export interface CoreRequest {
   readonly method: CoreMethod
-  /** Canonical: decoded, without `/v1/`, without `//` and dot segments. */
+  /** The canonical path: URL-decoded, without the `/v1/` prefix, `//` or dot segments. */
   readonly path: string
   readonly query: JsonObject | undefined
   readonly body: JsonObject | undefined
-  /** In place of `body`, where `takesUpload` says so. Not read before the pipeline has let the request through. */
+  /** Replaces `body` on paths where `takesUpload` is true. Not read until the pipeline has authorized the request. */
   readonly upload?: AsyncIterable<Uint8Array>
   readonly contentType: string
-  /** Empty when the client sent none. */
+  /** The client's token, or empty if it sent none. */
   readonly token: string
-  /** The headers' texts; empty when absent. */
+  /** `namespace` and `wrapTtl` are the raw header values, or empty if the header is absent. */
   readonly namespace: string
   readonly wrapTtl: string
-  /** Where it came in, `sys/metrics` needs no token. */
+  /** True if the listener that received the request allows unauthenticated access to `sys/metrics`. */
   readonly openMetrics?: boolean
-  /** Any other header by its name in lower case, for the audit log. */
+  /** Looks up any other header by its lowercase name, for the audit log. */
   readonly header: (name: string) => string | undefined
   readonly remoteAddress: string
   readonly remotePort: number
@@ -28,19 +28,19 @@ export interface CoreRequest {
 
 export interface CoreReply {
   readonly status: number
-  /** JSON text ending in a newline; `undefined` for no body. */
+  /** JSON ending in a newline, or `undefined` for no body. */
   readonly body: string | undefined
-  /** In place of `body`. */
+  /** A streamed response, sent instead of `body`. */
   readonly stream?: ByteStream
   /** Default `application/json`. */
   readonly contentType?: string
-  /** Beside those that every answer has: name, value, name, value. */
+  /** Extra response headers, as a flat list: name, value, name, value. */
   readonly headers?: readonly string[]
 }
 
 const UPLOADS = /^sys\/storage\/raft\/snapshot(?:-force)?$/
 
-/** Whether the body of a write to this path is bytes, of any size, and no document. */
+/** Checks whether writes to this path take a binary body of unlimited size instead of JSON. */
 export function takesUpload(path: string): boolean {
   return UPLOADS.test(path)
 }

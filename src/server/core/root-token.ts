@@ -1,9 +1,9 @@
 /**
- * A root token for whoever holds the unseal key itself, in this process: no request asks for it, so there is no caller and
- * no policy.
+ * Creates a root token for in-process code that holds the unseal key. No HTTP request is involved, so there is no
+ * calling token or policy check.
  *
- * Invariant: as in the pipeline, the audit devices know before there is a token, and again before anybody gets it. Its
- * hash stands in the second entry as in those of its later use.
+ * Invariant: as in the pipeline, one audit entry is written before the token is created and another before it is
+ * returned. The second entry has the same token hash as the entries for later uses of the token.
  */
 import { randomUUID } from 'node:crypto'
 import type { AuditedRequest } from '../audit/index.ts'
@@ -11,7 +11,7 @@ import type { Session } from './session.ts'
 
 const PATH = 'sys/generate-root/update'
 
-/** @throws {AuditWriteError} when no audit device takes the entry; then nobody has a token. */
+/** @throws {AuditWriteError} if no audit device accepts the entry. No token is returned in that case. */
 export async function createAuditedRoot({ audit, mounts, tokens, now }: Session): Promise<string> {
   if (!audit.enabled) return (await tokens.createRoot()).token
   const request: AuditedRequest = {

@@ -1,6 +1,6 @@
 /**
- * All that exists only while the server is unsealed: mounts, policies, tokens, audit devices. Sealing drops it whole,
- * so nothing of it can be reached, or lingers in a cache, once the keys are gone (S45).
+ * The state that exists only while the server is unsealed: mounts, policies, tokens and audit devices. Sealing discards
+ * the whole session, so none of it stays reachable or cached after the keys are wiped (S45).
  */
 import { randomUUID } from 'node:crypto'
 import { AuditBroker } from '../audit/index.ts'
@@ -54,7 +54,7 @@ export interface Session {
   readonly tokens: TokenStore
   readonly wrapping: WrappingTokens
   readonly entities: Entities
-  /** `undefined` where nobody is locked out. */
+  /** `undefined` if user lockout is disabled. */
   readonly lockout: Lockout | undefined
   readonly report: Report
   readonly audit: AuditBroker
@@ -64,12 +64,12 @@ export interface Session {
   readonly now: () => number
   readonly occupancy: Occupancy
   readonly rekey: Rekey
-  /** The shares that the last rekey kept for the holders of PGP keys. */
+  /** The PGP-encrypted key shares that the last rekey backed up. */
   readonly shareBackup: Setting<ShareBackup | null>
   readonly rootGeneration: RootGeneration
   /** Effective lease TTLs of a mount, in seconds. */
   leaseTtl(mount: MountEntry): LeaseTtl
-  /** Of an auth mount, as it is tuned now. */
+  /** Returns the current effective lockout settings of an auth mount. */
   userLockout(mount: MountEntry): UserLockoutConfig
 }
 
@@ -77,29 +77,29 @@ export interface SessionOptions {
   readonly barrier: Barrier
   readonly seal: Seal
   readonly now: () => number
-  /** For how long something takes, in ms, by a clock that never goes back. */
+  /** A monotonic clock in milliseconds, for measuring durations. */
   readonly elapsed: () => number
   readonly random: (bytes: number) => Buffer
   readonly auditFolders: readonly string[]
-  /** Whether who fails to log in too often is locked out for a while. */
+  /** Whether to temporarily lock out users after repeated failed logins. */
   readonly userLockout: boolean
   readonly userLockoutSettings: UserLockoutSettings
   readonly auditPlace: AuditPlace
   readonly report: Report
-  /** The system's own. */
+  /** The system-wide lease TTLs. */
   readonly leaseTtl: LeaseTtl
   readonly activity: Activity
-  /** What the server was started with, for `sys/config/state/sanitized`. */
+  /** The startup configuration, for `sys/config/state/sanitized`. */
   readonly configState: JsonObject
   readonly about: About
-  /** Of the program's log, where it keeps one. */
+  /** Controls the host program's log levels, if it has a log. */
   readonly loggers?: LoggersPort | undefined
   /** Seals the server that this session belongs to. */
   readonly sealServer: () => Promise<void>
   readonly snapshots: SnapshotsPort
 }
 
-/** @throws {AuditWriteError} when audit devices are enabled and none can be opened: the server then stays sealed. */
+/** @throws {AuditWriteError} if audit devices are enabled but none can be opened. The server then stays sealed. */
 export async function openSession(options: SessionOptions): Promise<Session> {
   const { barrier, now, elapsed, random, report } = options
   const policies = new PolicyStore({ storage: barrier.view('sys/policy/'), now })
@@ -123,7 +123,10 @@ export async function openSession(options: SessionOptions): Promise<Session> {
     uuid: randomUUID,
     report,
   })
-  /** As the mount is tuned now, which may differ from when it was served first. */
+  /**
+   * Returns a mount's effective lease TTLs. `currentTtl` first looks up the latest entry, because the mount may have
+   * been tuned since its backend was created.
+   */
   const leaseTtl = (entry: MountEntry): LeaseTtl => leaseTtlOf(entry, options.leaseTtl)
   const currentTtl = (entry: MountEntry): LeaseTtl =>
     leaseTtl(mounts.current(entry.uuid) ?? mounts.get(entry.path)?.entry ?? entry)
@@ -217,7 +220,7 @@ export async function openSession(options: SessionOptions): Promise<Session> {
   mounts.addFixed(
     fixedEntry('cubbyhole/', 'secret', 'cubbyhole', 'per-token private secret storage'),
     createCubbyhole({
-      // Below the tokens' own view, so that it goes in one commit with the token.
+      // Stored under the token store's prefix, so that a cubbyhole is deleted in the same commit as its token.
       storage: barrier.view('sys/token/cubbyhole/'),
       now,
       changeKept: (owner, change) => tokens.changeKept(owner, change),
@@ -234,11 +237,11 @@ function leaseTtlOf({ config }: MountEntry, system: LeaseTtl): LeaseTtl {
 
 interface BackendSurroundings extends Omit<SessionOptions, 'leaseTtl'> {
   readonly tokens: TokenStore
-  /** Effective values of the mount, in seconds. */
+  /** Returns the mount's effective lease TTLs, in seconds. */
   readonly leaseTtl: () => LeaseTtl
 }
 
-/** The engines and auth methods this server has. An unknown type gives `undefined`: there is no such plugin. */
+/** Creates the secrets engine or auth method for a mount. Returns `undefined` for an unknown type. */
 function createBackend(
   entry: MountEntry,
   storage: Storage,
@@ -268,7 +271,7 @@ function fixedEntry(path: string, of: MountEntry['class'], type: string, descrip
     uuid: `${type}-0`,
     accessor: `${of === 'auth' ? 'auth_' : ''}${type}_00000000`,
     description,
-    // Vault says so of this one: it is never replicated.
+    // Vault marks the cubbyhole as local, because it is never replicated.
     local: type === 'cubbyhole',
     sealWrap: false,
     externalEntropyAccess: false,
@@ -277,7 +280,7 @@ function fixedEntry(path: string, of: MountEntry['class'], type: string, descrip
   }
 }
 
-/** Deletes in chunks, so that a mount with many entries does not hold up everybody else. */
+/** Deletes in chunks, so that erasing a large mount does not block other requests. */
 async function erase(view: Storage): Promise<void> {
   const CHUNK = 1000
   let pending: string[] = []

@@ -1,18 +1,18 @@
 /**
- * A setting of the server: one small document that is read on requests and changed rarely (`sys/config/…`).
+ * A server setting: a small document that is read during requests and rarely changed (`sys/config/…`).
  *
- * Invariant: a change counts, for everybody, once it is stored and not before; changes take turns.
+ * Invariant: a change takes effect only after it is stored. Changes are serialized.
  */
 import type { Storage } from '../storage/index.ts'
 import { Turns } from '../../base/concurrency/index.ts'
 
 export interface Setting<T> {
   get(): T
-  /** `change` may refuse by throwing. */
+  /** Updates the value. The callback can throw to cancel the update. */
   change(change: (now: T) => T): Promise<void>
 }
 
-/** Stored at `key` as `{"version":1,"value":…}`; `initial` while nothing is. */
+/** Opens the setting stored at `key` as `{"version":1,"value":…}`. Uses `initial` until a value is stored. */
 export function openSetting<T>(storage: Storage, key: string, initial: T): Setting<T> {
   const turns = new Turns()
   const bytes = storage.get(key)

@@ -1,10 +1,10 @@
 /**
- * Snapshots of the store, and the store out of a snapshot.
+ * Saves and restores snapshots of the store.
  *
- * Invariant: the store is replaced by an archive that was checked to its end, in one step that a crash does not split, or
- * not at all. By then the server is sealed: nothing that knows the old content writes into the new one. Without `force`
- * the archive comes from this store and its unseal keys, and nobody has altered it since. Few are saved at once: each holds
- * one of the places that the store has for all its readers.
+ * Invariant: a restore verifies the whole archive and then replaces the store in one crash-safe step, or changes
+ * nothing. The server is sealed first, so state from the old store cannot be written into the new one. Without `force`,
+ * the archive must be unmodified and come from this store with the same unseal keys. Concurrent saves are limited,
+ * because each occupies one of the store's reader slots.
  */
 import { timingSafeEqual } from 'node:crypto'
 import { type Barrier, hasKeyring } from '../barrier/index.ts'
@@ -16,7 +16,7 @@ import { type FrozenStore, type PhysicalStorage, type Replacement, StoreError } 
 import { clientErrorOf } from './reply.ts'
 
 export interface Snapshots extends SnapshotsPort {
-  /** Resolves when no content is taking another's place. Never rejects. */
+  /** Resolves when no restore is replacing the store. Never rejects. */
   settled(): Promise<void>
 }
 
@@ -28,9 +28,12 @@ export interface SnapshotsOptions {
   readonly sealServer: () => Promise<void>
 }
 
-/** Of what the root key encrypts. */
+/** The encryption context for the snapshot checksums, which are encrypted with the root key. */
 const CONTEXT = 'snapshot'
-/** LMDB has room for 126 readers, and without one left nothing can be read or written. */
+/**
+ * Maximum number of concurrent saves. Each uses one of LMDB's 126 reader slots, and all reads and writes fail if none
+ * is free.
+ */
 const MAX_SAVES = 4
 
 export function createSnapshots({ storage, barrier, seal, now, sealServer }: SnapshotsOptions): Snapshots {
@@ -42,13 +45,13 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
     if (saving < MAX_SAVES) return
     throw new LogicalError(
       'too-many-requests',
-      `${MAX_SAVES} snapshots are being saved at this moment: try again when one is done`,
+      `${MAX_SAVES} snapshots are already being saved: try again when one finishes`,
       'bare',
     )
   }
 
   function freeze(): FrozenStore {
-    // Of many who asked at once, those that are too many find out here.
+    // Check again, because concurrent requests may all have passed the first check in `save`.
     refuseCrowd()
     const frozen = storage.freeze()
     saving += 1
@@ -79,18 +82,18 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
       installing = done.catch(() => undefined)
       await done
     } finally {
-      // Nothing is left to discard when it was installed.
+      // A no-op if the replacement was installed.
       await next.discard()
     }
   }
 
-  /** @throws {SnapshotError} */
+  /** Checks that the archive may be restored into this store. @throws {SnapshotError} */
   function judge({ sums, sealedSums }: Archive, next: Replacement, force: boolean): void {
     const kind = seal.relationOf(next)
     if (kind === 'none' || !hasKeyring(next)) {
       throw new SnapshotError(
         'snapshot-foreign',
-        'the snapshot is of no store that was ever initialised; nothing was changed; take another one',
+        'the snapshot is not from an initialised store, so nothing was changed: use a different snapshot',
       )
     }
     if (force) return
@@ -100,8 +103,8 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
     throw new SnapshotError(
       'snapshot-other-seal',
       kind === 'same'
-        ? 'the sums of the snapshot were not sealed by this store: it was altered; nothing was changed; take another copy of the file'
-        : 'could not verify hash file, possibly the snapshot is using a different set of unseal keys; nothing was changed; use the snapshot-force API to bypass this check: the unseal keys and tokens of the time of the snapshot are needed then',
+        ? 'the snapshot was altered (its checksums were not sealed by this store), so nothing was changed: use another copy of the file'
+        : 'could not verify hash file, possibly the snapshot is using a different set of unseal keys; nothing was changed; use the snapshot-force API to bypass this check (you will then need the unseal keys and tokens from when the snapshot was taken)',
     )
   }
 
@@ -117,7 +120,7 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
       return withReasons(writeSnapshot(source))
     },
     async restore(upload, force) {
-      if (restoring) throw invalidRequest('another snapshot is being restored: wait until that is done')
+      if (restoring) throw invalidRequest('another snapshot is being restored: wait for it to finish')
       restoring = true
       try {
         await restore(upload, force)
@@ -131,7 +134,9 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
   }
 }
 
-/** Sealed in the middle, or crowded out: no bug of the server. */
+/**
+ * Converts expected failures during a save (the server was sealed, or too many saves are running) into client errors.
+ */
 async function* withReasons(chunks: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {
   try {
     yield* chunks
@@ -140,7 +145,10 @@ async function* withReasons(chunks: AsyncGenerator<Uint8Array>): AsyncGenerator<
   }
 }
 
-/** What is wrong with the archive or the disk helps whoever may restore; all else is a bug. */
+/**
+ * Converts archive and disk errors into client errors, because they help the caller fix the problem. Any other error is
+ * a bug and is returned unchanged.
+ */
 function forClient(error: unknown): unknown {
   if (error instanceof SnapshotError) return invalidRequest(error.message)
   if (error instanceof SealError) return invalidRequest(`the snapshot cannot be used: ${error.message}`)

@@ -1,6 +1,6 @@
 /**
- * The few endpoints that answer without a token, also while sealed: health, init, seal-status, unseal, leader. Raw
- * JSON, no envelope, no audit.
+ * The endpoints that need no token and work while sealed: health, init, seal-status, unseal and leader. They return raw
+ * JSON with no envelope and are not audited.
  */
 import type { JsonObject } from '../../base/json/index.ts'
 import { boolField, intField, stringField, stringListField } from '../logical/fields.ts'
@@ -40,7 +40,7 @@ export function isStatusPath(path: string): boolean {
   return ROUTES.has(path)
 }
 
-/** @throws {LogicalError} for what the client did wrong. */
+/** @throws {LogicalError} for an invalid request. */
 export async function statusReply(request: CoreRequest, host: StatusHost): Promise<CoreReply> {
   const answer = ROUTES.get(request.path)?.[request.method]
   if (answer === undefined) return { status: 405, body: '{"errors":[]}\n' }
@@ -66,7 +66,10 @@ function health(request: CoreRequest, host: StatusHost): CoreReply {
   return request.method === 'HEAD' || BODILESS.has(status) ? { ...reply, body: undefined } : reply
 }
 
-/** What a load balancer may want to see instead. A single node is never one of the standbys, but their codes are checked. */
+/**
+ * Default status codes of `sys/health`, which a load balancer can override with query parameters. A single node is
+ * never a standby, but the standby codes are still validated.
+ */
 const HEALTH_CODES = {
   activecode: 200,
   sealedcode: 503,
@@ -77,7 +80,7 @@ const HEALTH_CODES = {
 }
 const BODILESS: ReadonlySet<number> = new Set([204, 205, 304])
 
-/** `undefined` when one of them is no status that can be answered with. */
+/** Applies the query's status code overrides. Returns `undefined` if any of them is not a valid HTTP status. */
 function healthCodes(query: JsonObject): typeof HEALTH_CODES | undefined {
   const codes = { ...HEALTH_CODES }
   for (const name of Object.keys(codes) as (keyof typeof codes)[]) {
@@ -99,7 +102,7 @@ async function init({ body = {} }: CoreRequest, host: StatusHost): Promise<CoreR
   const made = await host.initialize({
     shares,
     threshold,
-    // Before anything is stored: a store whose shares could not be encrypted would be one that nobody opens.
+    // Encrypt before anything is stored. If encryption failed afterwards, no one could ever unseal the store.
     beforeCommit: async (keys, _, rootToken) => {
       encrypted = await encryptFor(recipients, keys, rootToken)
     },
@@ -114,19 +117,19 @@ async function init({ body = {} }: CoreRequest, host: StatusHost): Promise<CoreR
   return reply
 }
 
-/** Whom the shares and the root token are for; empty for whoever asks. */
+/** The PGP recipients of the key shares and the root token. An empty list means no encryption. */
 interface Recipients {
   readonly ofShares: readonly PgpRecipient[]
   readonly ofRootToken: readonly PgpRecipient[]
 }
 
-/** `undefined` where nothing was to be encrypted. */
+/** The PGP-encrypted key shares and root token. Each is `undefined` if encryption was not requested for it. */
 interface Encrypted {
   readonly keys: readonly Buffer[] | undefined
   readonly rootToken: string | undefined
 }
 
-/** @throws {LogicalError} 400 with Vault's texts */
+/** @throws {LogicalError} 400 with Vault's messages */
 async function recipientsOf(body: JsonObject, shares: number, { now }: StatusHost): Promise<Recipients> {
   const keys = stringListField(body, 'pgp_keys') ?? []
   if (keys.length > 0 && keys.length !== shares) {
@@ -152,7 +155,10 @@ async function encryptFor(
   }
 }
 
-/** Recovery keys belong to seals that open themselves. Clients send 0 and empty lists where nothing is meant. */
+/**
+ * Rejects recovery key parameters, which apply only to auto-unseal. 0 and empty lists are allowed, because clients send
+ * them for unset values.
+ */
 function refuseRecovery(body: JsonObject): void {
   const given = [
     ...['recovery_shares', 'recovery_threshold'].filter((name) => (intField(body, name) ?? 0) !== 0),
@@ -177,7 +183,8 @@ async function unseal({ body = {} }: CoreRequest, host: StatusHost): Promise<Cor
     return rawReply(200, sealStatus(await host.submitKey(key), host))
   } catch (error) {
     if (error instanceof LogicalError) throw error
-    // An audit device of the table that cannot be opened keeps the server sealed: say which, for only that helps.
+    // An audit device that cannot be opened keeps the server sealed. Pass the message on, so that the operator knows
+    // which device to fix.
     throw new LogicalError('internal', error instanceof Error ? error.message : 'unseal failed', 'wrapped', {
       cause: error,
     })

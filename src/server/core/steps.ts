@@ -1,4 +1,4 @@
-/** The steps that may refuse a request, one small function each. Their order is `pipeline.ts`. */
+/** The pipeline steps that can reject a request, one function each. `pipeline.ts` defines their order. */
 import { LogicalError, permissionDenied, type TokenEntry } from '../logical/index.ts'
 import { cidrsAllow } from '../logical/cidr.ts'
 import { boundedPageFields } from '../logical/paging.ts'
@@ -11,13 +11,13 @@ export function findMount(exchange: Exchange, session: Session): void {
   if (found === undefined) return
   exchange.mounted = found.mounted
   exchange.rest = found.rest
-  // Help tells what there is: it needs a token everywhere (S50).
+  // Help reveals which paths exist, so it requires a token on every path (S50).
   const { operation, path, request } = exchange
   const openHere = path === 'sys/metrics' && request.openMetrics === true && operation === 'read'
   exchange.open = operation !== 'help' && (openHere || found.mounted.backend.isUnauthenticated(found.rest))
 }
 
-/** Before anybody is asked who they are: guessing tokens counts as well. */
+/** Applies rate limits. Runs before authentication, so that token guessing is limited too. */
 export function limitRate(exchange: Exchange, session: Session): void {
   exchange.limit = session.rateLimits.take(exchange.path, exchange.request.remoteAddress, exchange.time)
   if (exchange.limit.kind === 'exceeded') {
@@ -26,9 +26,12 @@ export function limitRate(exchange: Exchange, session: Session): void {
   }
 }
 
-/** One answer for a missing, unknown, expired and revoked token, and for one used from the wrong network. */
+/**
+ * Authenticates the request. Missing, unknown, expired and revoked tokens all get the same error, and a token used from
+ * a disallowed network is also denied.
+ */
 export function authenticate(exchange: Exchange, session: Session): void {
-  // An open path ignores a token: a login must not fail because an old token came along.
+  // Unauthenticated paths ignore the token, so that a stale token cannot make a login fail.
   if (exchange.open) return
   const { token, remoteAddress } = exchange.request
   const caller = token === '' ? undefined : session.tokens.lookup(token)
@@ -39,7 +42,7 @@ export function authenticate(exchange: Exchange, session: Session): void {
 
 export function consumeUse(exchange: Exchange, session: Session): Promise<void> | undefined {
   const { caller } = exchange
-  // Most tokens have no limit: they are not made to wait for a promise.
+  // Most tokens have unlimited uses, so skip the cost of awaiting a promise for them.
   return caller === undefined || caller.numUses === 0 ? undefined : spendUse(caller, exchange, session)
 }
 
@@ -49,14 +52,14 @@ async function spendUse(caller: TokenEntry, exchange: Exchange, session: Session
   exchange.caller = left
 }
 
-/** A write to what does not exist yet is a `create` for the policies, where the backend can tell. */
+/** Treats a write as a `create` for the policy check if the backend reports that the target does not exist. */
 export function decideCreateOrUpdate(exchange: Exchange): void {
   const { mounted, caller, rest } = exchange
   if (exchange.operation !== 'update' || mounted === undefined || caller === undefined) return
   if (mounted.backend.exists(rest, caller) === false) exchange.operation = 'create'
 }
 
-/** What a token may do: its policies, with its entity written into their templates. */
+/** Returns a token's ACL: its policies, with templates filled in from its entity. */
 export function aclOf(token: TokenEntry, { policies, entities }: Pick<Session, 'policies' | 'entities'>): Acl {
   return policies.acl(token.policies, () => entities.byId(token.entityId))
 }
@@ -90,7 +93,7 @@ export function requireMount({ mounted, path }: Exchange): void {
   }
 }
 
-/** Vault 1.16's text, in which clients find both words they may look for. */
+/** Builds Vault 1.16's error, which contains both phrases that clients may match on. */
 function badToken(): LogicalError {
   return new LogicalError(
     'permission-denied',

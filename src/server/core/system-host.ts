@@ -1,4 +1,4 @@
-/** The core as the system backend sees it (`engines/system/host.ts`). */
+/** Implements the interface that the system backend uses to access the core (`engines/system/host.ts`). */
 import { createHash, randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import type { Lockout } from '../auth/lockout.ts'
@@ -47,9 +47,9 @@ interface SystemParts {
   readonly now: () => number
 }
 
-/** What the system backend may do to the server itself. */
+/** Server-level settings and operations that the system backend can use. */
 interface ServerPowers {
-  /** The system's own. */
+  /** The system-wide lease TTLs. */
   readonly leaseTtl: LeaseTtl
   readonly seal: () => Promise<void>
   readonly snapshots: SnapshotsPort
@@ -59,14 +59,14 @@ interface ServerPowers {
   readonly loggers: LoggersPort | undefined
 }
 
-/** What does not change from one unsealing to the next. */
+/** Server information that stays the same across seal and unseal. */
 export interface About {
-  /** Unix milliseconds. */
+  /** The server's start time, in Unix milliseconds. */
   readonly started: number
-  /** Of the program; empty where nobody said it. */
+  /** The host program's version, or empty if none was provided. */
   readonly version: string
   readonly storageType: string
-  /** Where it listens by now. */
+  /** Returns the current listener addresses. */
   readonly listeners: () => readonly string[]
 }
 
@@ -121,7 +121,7 @@ export function createSystemHost(
       await mounts.move(from, to, () => tokens.revokeByPath(from))
       await rateLimits.mountMoved(from, to)
       tokens.moveRenewals(from, to)
-      // Logins that were under way.
+      // Revoke again, to catch tokens from logins that were in flight during the move.
       await tokens.revokeByPath(from)
     },
     status: {
@@ -190,10 +190,11 @@ function authsPort(mounts: MountTable, tokens: TokenStore, rateLimits: RateLimit
       return mounts.enable({ ...mount, path: `auth/${mount.path}`, class: 'auth' })
     },
     async disable(path) {
-      // First: after a crash in between, nobody would ever end them.
+      // Revoke the tokens before removing the mount. In the other order, a crash between the steps would leave them
+      // valid.
       const endTokens = (): Promise<void> => tokens.revokeByPath(`auth/${path}`)
       await mounts.disable(`auth/${path}`, 'token credential backend cannot be disabled', endTokens)
-      // Logins that were under way.
+      // Revoke again, to catch tokens from logins that were in flight.
       await endTokens()
       await rateLimits.mountMoved(`auth/${path}`, undefined)
     },

@@ -1,5 +1,5 @@
 /**
- * What clients gate features on, and what this server behaves like. It is strict semver, without which Terraform's
- * provider crashes, and holds no `ent`, which clients take for Vault Enterprise.
+ * The Vault version that this server emulates and that clients use for feature detection. It must be strict semver, or
+ * the Terraform provider crashes. It must not contain `ent`, which clients interpret as Vault Enterprise.
  */
 export const VAULT_VERSION = '1.14.8'

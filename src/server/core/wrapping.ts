@@ -1,8 +1,8 @@
 /**
- * Response wrapping: what is asked for wrapped goes to a wrapping token, and only the token goes out.
+ * Response wrapping: stores the response under a wrapping token and returns only that token.
  *
- * Invariant: nothing that would have gone out in clear does when wrapping was asked for. An answer that says nothing (204,
- * an empty 404) and an error go out as they are. What is inside has been carried out and registered before it is wrapped.
+ * Invariant: if wrapping was requested, no response data is sent unwrapped. Only errors and empty responses (204, an
+ * empty 404) are sent as they are. The request has been fully executed and recorded before its response is wrapped.
  */
 import { stringField } from '../logical/fields.ts'
 import { badWrappingToken, invalidRequest } from '../logical/index.ts'
@@ -11,7 +11,10 @@ import { isEmptyReply, type Outcome, replyTo } from './reply.ts'
 import type { Session } from './session.ts'
 import { parseDurationSeconds } from '../../base/text/duration.ts'
 
-/** The header in whole seconds, rounded up; 0 when it is empty. @throws {LogicalError} 400, without the header's text */
+/**
+ * Parses the wrap TTL header into seconds, rounded up. Returns 0 if the header is empty.
+ * @throws {LogicalError} 400, with a message that does not include the header value
+ */
 export function parseWrapTtl(header: string): number {
   const text = header.trim()
   if (text === '') return 0
@@ -25,8 +28,8 @@ export function parseWrapTtl(header: string): number {
 const OPENS_WRAPPING = /^sys\/wrapping\/(?:unwrap|rewrap)$/
 
 /**
- * Before the caller's own token is looked at: a client that unwraps with the wrapping token as its own learns from this
- * answer, not from a 403, that somebody has been there before.
+ * Validates the wrapping token before authentication. A client that authenticates with the wrapping token itself then
+ * gets a specific error, not a generic 403, if the token was already used.
  */
 export function checkWrappingToken({ path, data, request }: Exchange, session: Session): void {
   if (!OPENS_WRAPPING.test(path)) return
@@ -35,12 +38,15 @@ export function checkWrappingToken({ path, data, request }: Exchange, session: S
 }
 
 export async function wrapOutcome(exchange: Exchange, session: Session, outcome: Outcome): Promise<Outcome> {
-  // Rewrapped: it lies with a token already.
+  // A rewrap response is already wrapped.
   if (outcome.kind === 'wrapped') return outcome
-  if (outcome.kind === 'stream') throw invalidRequest('this answer is too large to be wrapped')
-  // Where nobody says who they are, anybody could fill the store with what is told to everybody.
+  if (outcome.kind === 'stream') throw invalidRequest('this response is too large to be wrapped')
+  // On unauthenticated paths only logins can be wrapped. Otherwise anyone could fill the store with wrapped public
+  // responses.
   if (exchange.open && outcome.kind !== 'auth')
-    throw invalidRequest('this answer needs no token and is not wrapped: ask without X-Vault-Wrap-TTL')
+    throw invalidRequest(
+      'responses from this unauthenticated endpoint cannot be wrapped: remove the X-Vault-Wrap-TTL header',
+    )
   const reply = replyTo(outcome, contextOf(exchange, session))
   if (reply.body === undefined || isEmptyReply(reply)) return outcome
   const { status, body } = reply
@@ -49,14 +55,14 @@ export async function wrapOutcome(exchange: Exchange, session: Session, outcome:
   return { kind: 'wrapped', info }
 }
 
-/** Of the token or secret-id inside, by which it can be ended without being seen. */
+/** Returns the accessor of the wrapped token or secret ID, which allows revoking it without unwrapping it. */
 function accessorInside(outcome: Outcome, { mounted }: Exchange): string {
   if (outcome.kind === 'auth') return outcome.auth.accessor
   if (outcome.kind !== 'data' || mounted?.entry.type !== 'approle') return ''
   return stringField(outcome.data, 'secret_id_accessor') ?? ''
 }
 
-/** What an envelope tells of its request. */
+/** Returns the request details needed to build the response envelope. */
 export function contextOf(
   { id, path, operation, mounted }: Exchange,
   { leaseTtl }: Pick<Session, 'leaseTtl'>,

@@ -1,10 +1,12 @@
 /**
- * HCL1 -> the neutral syntax tree, by recursive descent.
+ * Recursive-descent parser from HCL1 to the shared syntax tree.
  *
- * Invariant: the answer is a whole tree or an `HclSyntaxError`; no other error, and never a part of a tree. This is the
- * subset that policies and the server's configuration use: no expressions, no interpolation, no templates. As HCL1, it
- * takes one `=` before a value or a block, none after a labelled block (`path "a" = {` is an error), and an optional
- * comma after each entry.
+ * Invariant: parsing either returns a complete tree or throws `HclSyntaxError`. It never returns a partial tree or
+ * throws another error.
+ *
+ * Only the subset that policies and the server configuration use is supported: no expressions, interpolation or
+ * templates. As in HCL1, a key may be followed by `=` and a value or block, a labelled block must not have `=` (`path
+ * "a" = {` is an error), and a comma after an entry is optional.
  */
 import { Scanner, type Token } from './scan.ts'
 import { MAX_DEPTH, malformed, type SyntaxEntry, type SyntaxNode, type SyntaxObject } from './syntax.ts'
@@ -59,7 +61,7 @@ class HclParser {
     }
     const first = keys[0]
     if (first === undefined) throw malformed(`expected a key, found ${describe(this.#token)}`, this.#token.at)
-    if (this.#is('=') && keys.length > 1) throw malformed('a labelled block takes no =', this.#token.at)
+    if (this.#is('=') && keys.length > 1) throw malformed('unexpected = after a block label', this.#token.at)
     if (this.#accept('=')) return { key: first.text, at: first.at, value: this.#value() }
     if (!this.#is('{')) throw malformed(`expected = or {, found ${describe(this.#token)}`, this.#token.at)
     const block = keys.slice(1).reduceRight<SyntaxNode>(nest, this.#object())
@@ -75,7 +77,7 @@ class HclParser {
     if (kind === 'identifier' && (text === 'true' || text === 'false')) {
       return this.#literal({ kind: 'boolean', value: text === 'true', at })
     }
-    throw malformed(`expected a value, found ${describe(this.#token)}; text needs quotes`, at)
+    throw malformed(`expected a value, found ${describe(this.#token)} (strings must be quoted)`, at)
   }
 
   #literal(node: SyntaxNode): SyntaxNode {
@@ -88,7 +90,7 @@ class HclParser {
     this.#enter()
     const entries: SyntaxEntry[] = []
     while (!this.#accept('}')) {
-      if (this.#token.kind === 'end') throw malformed('this { is not closed: add }', at)
+      if (this.#token.kind === 'end') throw malformed('unclosed {: add a matching }', at)
       entries.push(this.#entry())
       this.#accept(',')
     }
@@ -101,7 +103,7 @@ class HclParser {
     this.#enter()
     const items: SyntaxNode[] = []
     while (!this.#accept(']')) {
-      if (this.#token.kind === 'end') throw malformed('this [ is not closed: add ]', at)
+      if (this.#token.kind === 'end') throw malformed('unclosed [: add a matching ]', at)
       items.push(this.#value())
       if (!this.#accept(',') && !this.#is(']')) {
         throw malformed(`expected a comma or ], found ${describe(this.#token)}`, this.#token.at)
@@ -113,7 +115,7 @@ class HclParser {
 
   #enter(): void {
     this.#depth += 1
-    if (this.#depth > MAX_DEPTH) throw malformed('nested too deep', this.#token.at)
+    if (this.#depth > MAX_DEPTH) throw malformed('nested too deeply', this.#token.at)
     this.#advance()
   }
 }
@@ -123,6 +125,6 @@ function nest(value: SyntaxNode, label: Token): SyntaxNode {
 }
 
 function describe(token: Token): string {
-  if (token.kind === 'end') return 'the end of the text'
+  if (token.kind === 'end') return 'the end of the input'
   return token.kind === 'punctuation' ? token.text : `a${token.kind === 'identifier' ? 'n' : ''} ${token.kind}`
 }

@@ -1,12 +1,12 @@
 /**
- * HCL1 and its JSON form -> one syntax tree with positions. Policies and the server's configuration are read through it;
- * it knows the keys of neither.
+ * Parses HCL1 and its JSON form into one syntax tree with source positions. Used for policies and for the server
+ * configuration, but independent of either schema.
  */
 import { parseHcl } from './hcl.ts'
 import { isJsonForm, parseJsonForm } from './json-form.ts'
 import type { SyntaxObject } from './syntax.ts'
 
-/** The form is told by the first character. @throws {HclSyntaxError} */
+/** Parses HCL1 or JSON, detecting the format from the first non-whitespace character. @throws {HclSyntaxError} */
 export function parseSyntax(source: string): SyntaxObject {
   return isJsonForm(source) ? parseJsonForm(source) : parseHcl(source)
 }

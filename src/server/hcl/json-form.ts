@@ -1,8 +1,9 @@
 /**
- * The JSON form of HCL -> the neutral syntax tree.
+ * Parses the JSON form of HCL into the shared syntax tree.
  *
- * Not `JSON.parse`: it keeps the last of two equal keys, so in a policy a second `"path"` object would silently drop
- * the first and with it a deny. Here both stay, with positions. Strict JSON otherwise: no comments, no trailing comma.
+ * `JSON.parse` is not used because it keeps only the last of two duplicate keys: in a policy, a second `"path"` object
+ * would silently replace the first, including any deny rule in it. This parser keeps both, with their positions.
+ * Otherwise it is strict JSON, with no comments or trailing commas.
  */
 import { MAX_DEPTH, malformed, type Position, type SyntaxEntry, type SyntaxNode, type SyntaxObject } from './syntax.ts'
 
@@ -10,7 +11,7 @@ const BLANK = /[ \t\r\n]*/y
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
 const WORD = /true|false|null/y
 
-/** Whether a text is in the JSON form: its first character that is not blank opens an object. */
+/** Returns true if the source is in the JSON form, meaning that its first non-whitespace character is `{`. */
 export function isJsonForm(source: string): boolean {
   return /^\uFEFF?\s*\{/.test(source)
 }
@@ -36,7 +37,7 @@ class JsonFormParser {
     this.#skipBlank()
     const root = this.#object()
     this.#skipBlank()
-    if (this.#offset < this.#source.length) throw malformed('expected the end of the text', this.#position())
+    if (this.#offset < this.#source.length) throw malformed('expected the end of the input', this.#position())
     return root
   }
 
@@ -119,7 +120,7 @@ class JsonFormParser {
     const at = this.#position()
     if (!this.#accept(bracket)) throw malformed(`expected ${bracket}`, at)
     this.#depth += 1
-    if (this.#depth > MAX_DEPTH) throw malformed('nested too deep', at)
+    if (this.#depth > MAX_DEPTH) throw malformed('nested too deeply', at)
     return at
   }
 
@@ -134,7 +135,7 @@ class JsonFormParser {
     let end = from + 1
     for (; ; end += 1) {
       const char = this.#source[end]
-      if (char === undefined || char < ' ') throw malformed('this string is not closed', at)
+      if (char === undefined || char < ' ') throw malformed('unterminated string', at)
       if (char === '"') break
       if (char === '\\') end += 1
     }
@@ -147,6 +148,6 @@ function decodeString(literal: string, at: Position): string {
   try {
     return String(JSON.parse(literal))
   } catch {
-    throw malformed('no such escape in a JSON string', at)
+    throw malformed('invalid escape sequence in JSON string', at)
   }
 }

@@ -1,9 +1,9 @@
 /**
- * HCL1 text -> tokens.
+ * Tokenizer for HCL1.
  *
- * Each character is looked at a constant number of times, so a text of 1 MiB costs linear time whatever it holds.
- * Left out on purpose: `${…}` has no meaning here and a quote inside one ends the string; numbers with a leading zero
- * (octal in HCL1) are refused, because nobody means octal seconds.
+ * Each character is examined a constant number of times, so scanning takes linear time on any input, even one of 1 MiB.
+ * There are two deliberate differences from HCL1. `${…}` has no special meaning, so a quote inside it ends the string.
+ * Numbers with a leading zero (octal in HCL1) are rejected, because an octal number of seconds is never intended.
  */
 import { CONTROL_ESCAPES } from '../../base/text/escapes.ts'
 import { malformed, type Position } from './syntax.ts'
@@ -12,7 +12,7 @@ export type TokenKind = 'identifier' | 'string' | 'heredoc' | 'number' | 'punctu
 
 export interface Token {
   readonly kind: TokenKind
-  /** Decoded for strings and heredocs, as written for all else, empty at the end. */
+  /** The decoded value for strings and heredocs, the source text for other tokens, and empty for the `end` token. */
   readonly text: string
   readonly at: Position
 }
@@ -51,7 +51,7 @@ export class Scanner {
     const identifier = this.#take(IDENTIFIER)
     if (identifier !== undefined) return { kind: 'identifier', text: identifier[0], at }
     const number = this.#take(NUMBER)
-    if (number === undefined) throw malformed('a character that has no meaning here', at)
+    if (number === undefined) throw malformed('unexpected character', at)
     this.#checkNumber(number[0], at)
     return { kind: 'number', text: number[0], at }
   }
@@ -94,7 +94,7 @@ export class Scanner {
 
   #blockComment(): void {
     const end = this.#source.indexOf('*/', this.#offset + 2)
-    if (end === -1) throw malformed('this comment is not closed: add */', this.#position())
+    if (end === -1) throw malformed('unterminated comment: add */', this.#position())
     for (let at = this.#source.indexOf('\n', this.#offset); at !== -1 && at < end; ) {
       this.#newLine(at + 1)
       at = this.#source.indexOf('\n', at + 1)
@@ -108,7 +108,8 @@ export class Scanner {
     let from = this.#offset + 1
     for (let index = from; ; index += 1) {
       const char = source[index]
-      if (char === undefined || char === '\n') throw malformed('this string is not closed on its line: add a quote', at)
+      if (char === undefined || char === '\n')
+        throw malformed('unterminated string: add a closing quote on the same line', at)
       if (char === '"') {
         pieces.push(source.slice(from, index))
         this.#offset = index + 1
@@ -134,14 +135,17 @@ export class Scanner {
     const hex = coded?.[1] ?? coded?.[2] ?? coded?.[3]
     const octal = coded?.[4]
     const point = hex === undefined ? Number.parseInt(octal ?? '', 8) : Number.parseInt(hex, 16)
-    if (!(point <= 0x10ffff)) throw malformed('no such escape in a string; write \\\\ for a backslash', at)
+    if (!(point <= 0x10ffff)) throw malformed('invalid escape sequence in string: write \\\\ for a backslash', at)
     return String.fromCodePoint(point)
   }
 
-  /** `<<EOF` to a line that holds only `EOF`; `<<-EOF` also takes the end marker's indentation off every line. */
+  /**
+   * Reads a heredoc from `<<EOF` to a line that contains only `EOF`. With `<<-EOF`, the end marker's indentation is
+   * removed from every line.
+   */
   #heredoc(at: Position): string {
     const opening = this.#take(HEREDOC)
-    if (opening === undefined) throw malformed('a heredoc opens with << and a marker at the end of the line', at)
+    if (opening === undefined) throw malformed('invalid heredoc: expected << followed by a marker and a line break', at)
     const indented = opening[1] === '-'
     this.#newLine(this.#offset)
     const lines: string[] = []
@@ -153,7 +157,7 @@ export class Scanner {
         this.#offset = end
         return joinHeredoc(lines, indented ? line.slice(0, line.indexOf(opening[2] ?? '')) : '')
       }
-      if (found === -1) throw malformed('this heredoc is not closed: its marker must stand alone on a line', at)
+      if (found === -1) throw malformed('unterminated heredoc: the end marker must be on a line of its own', at)
       lines.push(line)
       this.#offset = found + 1
       this.#newLine(this.#offset)
@@ -161,8 +165,8 @@ export class Scanner {
   }
 
   #checkNumber(text: string, at: Position): void {
-    if (/^-?0\d/.test(text)) throw malformed('a number may not start with 0', at)
-    if (/[\p{L}\p{Nd}_.]/u.test(this.#source[this.#offset] ?? '')) throw malformed('this is not a number', at)
+    if (/^-?0\d/.test(text)) throw malformed('a number must not have a leading zero', at)
+    if (/[\p{L}\p{Nd}_.]/u.test(this.#source[this.#offset] ?? '')) throw malformed('invalid number', at)
   }
 }
 

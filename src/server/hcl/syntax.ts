@@ -1,6 +1,6 @@
-/** The neutral syntax tree: what HCL1 and its JSON form have in common, with positions. Nothing here knows a key. */
+/** The syntax tree shared by HCL1 and its JSON form, with source positions. It is independent of any schema. */
 
-/** Both count from 1; a column is a UTF-16 code unit. */
+/** A source position. Line and column start at 1, and columns are counted in UTF-16 code units. */
 export interface Position {
   readonly line: number
   readonly column: number
@@ -13,8 +13,8 @@ export interface SyntaxEntry {
 }
 
 /**
- * An object keeps its entries in order and keeps repeated keys: two `path "a"` blocks are two rules. A labelled block
- * `path "a" { … }` is the object `path` that holds the object `a`, as in the JSON form.
+ * A node of the syntax tree. Objects preserve entry order and duplicate keys, so two `path "a"` blocks are two rules. A
+ * labelled block `path "a" { … }` becomes an object `path` that contains an object `a`, as in the JSON form.
  */
 export type SyntaxNode =
   | { readonly kind: 'string'; readonly value: string; readonly at: Position }
@@ -30,7 +30,10 @@ export interface SyntaxObject {
   readonly at: Position
 }
 
-/** The text is neither HCL1 nor JSON. The place is in the fields, and in the message where Vault puts it there too. */
+/**
+ * Thrown when the input is neither valid HCL1 nor valid JSON. The position is in `line` and `column`, and also in the
+ * message where Vault includes it.
+ */
 export class HclSyntaxError extends Error {
   readonly code = 'hcl-syntax'
   readonly line: number
@@ -47,5 +50,5 @@ export function malformed(message: string, at: Position): HclSyntaxError {
   return new HclSyntaxError(`at ${at.line}:${at.column}: ${message}`, at)
 }
 
-/** Nesting of objects and lists. A real policy needs four. */
+/** The maximum nesting depth of objects and lists. Real policies need four levels. */
 export const MAX_DEPTH = 100

@@ -1,9 +1,12 @@
 /**
- * One request of any HTTP version -> its answer: origin, head, body, core. Knows no socket and no protocol.
+ * Turns a request of any HTTP version into a response: checks the origin, parses the head and body, and calls the core.
+ * Independent of sockets and of the HTTP version.
  *
- * Invariant: no answer is there before the core has given it, which is after the audit entry is written, and nothing
- * here decides about access. Content-Type of JSON is exactly `application/json`, which hvac compares: with a charset
- * behind it, hvac reads no errors.
+ * Invariant: the response is available only once the core has returned it, which is after the audit entry is written.
+ * This file makes no access decisions.
+ *
+ * The Content-Type of JSON is exactly `application/json`, because hvac compares the whole value and does not parse
+ * errors if a charset is appended.
  */
 import type { IncomingHttpHeaders } from 'node:http'
 import type { Readable } from 'node:stream'
@@ -22,41 +25,41 @@ import { MAX_UPLOAD_BYTES, uploadOf } from './upload.ts'
 export const MAX_BODY_BYTES: number = 32 * 1024 * 1024
 
 export interface Incoming {
-  /** LIST, SCAN and HELP by their own names. */
+  /** The HTTP method. LIST, SCAN and HELP appear under their real names. */
   readonly method: string
-  /** The request target with its query. */
+  /** The request target, including the query string. */
   readonly url: string
   readonly headers: IncomingHttpHeaders
-  /** Of the socket. */
+  /** The remote address of the socket. */
   readonly peerAddress: string
   readonly peerPort: number
   readonly body: Readable
-  /** Ends the connection without an answer. */
+  /** Closes the connection without sending a response. */
   readonly breakOff: () => void
-  /** What is left for bodies where several arrive at once. */
+  /** The remaining buffer space for request bodies, on connections where several can arrive at once. */
   readonly budget?: BodyBudget
 }
 
-/** What a listener asks of its requests. */
+/** The per-listener settings for handling requests. */
 export interface ListenerRules {
   readonly listener: Listener
-  /** Makes requests fail on purpose. */
+  /** Injects request failures, for tests. */
   readonly faults: FaultSource | undefined
   readonly noteMalformed: NoteMalformed
 }
 
 export interface Answer {
   readonly status: number
-  /** Name, value, name, value: all but those about length and connection. */
+  /** A flat list of alternating header names and values. Excludes the length and connection headers. */
   readonly headers: readonly string[]
   readonly body: string | undefined
-  /** In place of `body`. */
+  /** A streamed body, used instead of `body`. */
   readonly stream: ByteStream | undefined
-  /** What is left of the request is not worth reading. */
+  /** True if the rest of the request should not be read. */
   readonly abandon: boolean
 }
 
-/** Rejects when the client goes away, and for bugs. */
+/** Handles one request and returns its response. Rejects only if the client disconnects or on a bug. */
 export async function answerTo(core: Core, incoming: Incoming, rules: ListenerRules): Promise<Answer> {
   const { listener, faults } = rules
   const source = remoteOf(incoming, listener)
@@ -96,14 +99,16 @@ export async function answerTo(core: Core, incoming: Incoming, rules: ListenerRu
     return answerOf(reply instanceof Promise ? await inTime(reply, listener) : reply, listener, extra)
   }
   if (kind === 'upload') {
-    // Its arrival is limited, by the listener; what then happens to that much takes as long as it takes.
+    // The listener limits how long the upload may take to arrive. Processing it has no timeout, because it can be very
+    // large.
     const reply = await core.handle({ ...request, upload: uploadOf(incoming.body, MAX_UPLOAD_BYTES) })
-    // Read and dropped: a client that is still sending would else see a broken connection and no answer.
+    // Discard the rest of the body. Otherwise a client that is still sending would see a broken connection instead of
+    // the response.
     incoming.body.resume()
     return answerOf(reply, listener, extra)
   }
-  const most = listener.maxBodyBytes ?? MAX_BODY_BYTES
-  const bytes = await readBody(incoming.body, headers['content-length'], most, incoming.budget)
+  const maxBytes = listener.maxBodyBytes ?? MAX_BODY_BYTES
+  const bytes = await readBody(incoming.body, headers['content-length'], maxBytes, incoming.budget)
   const body = decodeBody(bytes, request.contentType)
   if (body.kind === 'refused') {
     note('body', body.status, incoming, rules)
@@ -149,7 +154,8 @@ function remoteOf({ headers, peerAddress }: Incoming, listener: Listener): Sourc
 }
 
 /**
- * 504, which no client's own retries repeat: what was asked for may still be done. (Airflow repeats 500, 502 and 503.)
+ * Waits for the core's reply, or returns 504 after the request timeout. The request may still complete, so the status
+ * must be one that clients do not retry automatically (Airflow retries 500, 502 and 503).
  */
 async function inTime(
   answer: Promise<CoreReply>,
@@ -157,10 +163,7 @@ async function inTime(
 ): Promise<CoreReply> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<CoreReply>((resolve) => {
-    timer = setTimeout(
-      () => resolve(refusal(504, 'the request timed out; it may still be carried out')),
-      requestTimeoutMs,
-    )
+    timer = setTimeout(() => resolve(refusal(504, 'the request timed out but may still complete')), requestTimeoutMs)
   })
   try {
     return await Promise.race([answer, late])

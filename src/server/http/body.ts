@@ -1,4 +1,4 @@
-/** The body of a request: read up to the limit, then decoded into a JSON object. */
+/** Reads a request body up to the size limit and decodes it into a JSON object. */
 import { isUtf8 } from 'node:buffer'
 import type { Readable } from 'node:stream'
 import { JsonLimitError, type JsonObject, JsonSyntaxError, parseJson } from '../../base/json/index.ts'
@@ -10,16 +10,17 @@ export type Body =
 
 const TOO_LARGE: Body = { kind: 'refused', status: 413, text: 'http: request body too large' }
 
-const CROWDED: Body = { kind: 'refused', status: 429, text: 'too many bodies at once on this connection' }
+const CROWDED: Body = { kind: 'refused', status: 429, text: 'too many concurrent request bodies on this connection' }
 
-/** What a connection may hold of bodies that are arriving, in bytes. */
+/** How many more bytes of incoming request bodies a connection may buffer. */
 export interface BodyBudget {
   left: number
 }
 
 /**
- * Resolves once the whole body is there, or as soon as it is too large, or there is no room for it. `declared` is its
- * Content-Length. Rejects when the client goes away.
+ * Reads a request body. Resolves with the complete body, or early with `too-large` if it exceeds `maxBytes` or
+ * `crowded` if it exceeds the connection's budget. `declared` is the Content-Length header. Rejects if the client
+ * disconnects.
  */
 export function readBody(
   body: Readable,
@@ -63,14 +64,17 @@ export function readBody(
   })
 }
 
-/** Nobody is there to be answered. */
+/** The client disconnected, so no response can be sent. */
 export class ClientGone extends Error {
   constructor() {
     super('the client closed the connection')
   }
 }
 
-/** JSON whatever the content type says, but for a form that does not look like JSON. An empty body is no data. */
+/**
+ * Decodes a body as JSON regardless of its content type, unless it is declared as a form and does not look like JSON.
+ * An empty body yields no data.
+ */
 export function decodeBody(bytes: Buffer | 'too-large' | 'crowded', contentType: string): Body {
   if (bytes === 'too-large') return TOO_LARGE
   if (bytes === 'crowded') return CROWDED

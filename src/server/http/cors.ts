@@ -1,8 +1,8 @@
 /**
- * Requests of web pages (S49). Off until `sys/config/cors` says whose pages may ask.
+ * CORS handling (S49). Disabled until `sys/config/cors` lists the allowed origins.
  *
- * Pure. It never allows credentials, so a browser sends no cookie along, and refuses the origin `null`, which any
- * sandboxed page has. A request without an Origin is no page's, and passes.
+ * Pure. Credentials are never allowed, so browsers send no cookies. The origin `null`, which every sandboxed page has,
+ * is rejected. A request without an Origin header is not from a web page and is let through.
  */
 import type { CoreReply, CorsConfig } from '../core/index.ts'
 import { NO_ERRORS, refusal } from './request.ts'
@@ -10,7 +10,7 @@ import { NO_ERRORS, refusal } from './request.ts'
 export interface CrossOriginRequest {
   readonly method: string
   readonly origin: string | undefined
-  /** Of a preflight: what the page wants to send. */
+  /** For a preflight request, the method that the page wants to use. */
   readonly requestedMethod: string | undefined
 }
 

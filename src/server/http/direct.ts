@@ -1,7 +1,7 @@
 /**
- * The HTTP API without the wire, for a client in the server's own process: a request in the form of HTTP goes the way of
- * every other one (path, limits, token, policy, audit) and is answered in the same form. Only sockets are left out, which
- * cost more than everything else when one process is at both ends of ten thousand of them.
+ * The HTTP API for clients in the server's own process. A request goes through the same steps as a network request
+ * (path, limits, token, policy, audit) and gets the same response. Only the sockets are skipped, because they dominate
+ * the cost when a process sends ten thousand requests to itself.
  */
 import type { Core, CoreReply } from '../core/index.ts'
 import { decodeBody } from './body.ts'
@@ -9,9 +9,9 @@ import { readHead, refusal } from './request.ts'
 
 export interface DirectRequest {
   readonly method: string
-  /** With the query. */
+  /** The path, including the query string. */
   readonly path: string
-  /** Names in lower case. */
+  /** Header names must be lower case. */
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | undefined
 }
@@ -22,12 +22,11 @@ export interface DirectAnswer {
 }
 
 export interface DirectOptions {
-  /** In bytes. */
   readonly maxBodyBytes: number
   readonly onInternalError: (error: unknown) => void
 }
 
-/** Never rejects. */
+/** Returns a function that handles in-process requests. The function never rejects. */
 export function answerDirectly(
   core: Core,
   { maxBodyBytes, onInternalError }: DirectOptions,
@@ -54,11 +53,12 @@ export function answerDirectly(
 
 export const INTERNAL_ERROR = '{"errors":["internal error"]}\n'
 
-/** How it looks in the audit log. Port 0 is no socket. */
+/** The remote address that the audit log shows for in-process requests. Port 0 means that no socket was used. */
 const SELF = { remoteAddress: '127.0.0.1', remotePort: 0, openMetrics: false } as const
 
 function inText(reply: CoreReply): DirectAnswer {
-  // Nothing has been asked of the stream, so it holds nothing.
-  const { status, body } = reply.stream === undefined ? reply : refusal(400, 'this is answered over HTTP alone')
+  // The stream has not been read yet, so it has no resources to release.
+  const { status, body } =
+    reply.stream === undefined ? reply : refusal(400, 'this endpoint is only available over HTTP')
   return { status, text: body ?? '' }
 }

@@ -1,10 +1,10 @@
-/** Failures on purpose: what a test puts between a request that has arrived and the core, which never hears of it. */
+/** Fault injection for tests. A fault intercepts a request after it arrives, so the core never sees the request. */
 import type { CoreReply, CoreRequest } from '../core/index.ts'
 
 export type Fault =
   | { readonly kind: 'answer'; readonly reply: CoreReply }
-  /** The connection ends without an answer. */
+  /** Closes the connection without a response. */
   | { readonly kind: 'break' }
 
-/** `undefined`, at once or after a while: the request goes on. Never rejects. */
+/** Chooses the fault for a request. Returning or resolving to `undefined` lets the request continue. Never rejects. */
 export type FaultSource = (request: Pick<CoreRequest, 'method' | 'path'>) => Promise<Fault | undefined> | undefined

@@ -1,16 +1,19 @@
 /**
- * LIST, SCAN and HELP: verbs of Vault's and OpenBao's clients that Node's HTTP parser refuses (nodejs/node#33699).
+ * Support for LIST, SCAN and HELP: "foreign verbs" that Vault and OpenBao clients send but Node's HTTP parser rejects
+ * (nodejs/node#33699).
  *
- * Only a connection that sends one of them changes its path: Node reports where its parser stopped, this file takes the
- * socket back, and hands it to the server again as a stream whose first bytes are a verb that Node knows and no Vault
- * client sends. That stream's first request, and no other, is the foreign verb.
+ * Only connections that send one of these verbs are affected. Node reports where its parser stopped. This file then
+ * detaches the socket and passes it to the server again as a new stream, with the verb replaced by one that Node
+ * supports and no Vault client sends. Only the first request on that stream is treated as the foreign verb.
  *
- * Invariants: message boundaries stay Node's: a verb is foreign only when its first letter is where the parser says that
- * a message began. Answers keep the order of their requests: while one is still being answered, what comes behind it
- * waits, and no more of it is read than a stream's buffer holds. The parser that was left behind is given back, so that
- * none of its timers ever strikes the connection again.
+ * Invariants:
+ * - Node decides message boundaries. A verb counts as foreign only if it starts where the parser says a message began.
+ * - Responses are sent in request order. While a response is pending, later requests wait, and at most one stream
+ *   buffer of them is read.
+ * - The old parser is released, so its timers can no longer affect the connection.
  *
- * Not here: a verb whose first letters arrive in two packets (400, and the connection closes). No client sends one.
+ * Not supported: a verb that is split across two packets (the response is 400 and the connection closes). No client
+ * does that.
  */
 import type { IncomingMessage, Server } from 'node:http'
 import type { Socket } from 'node:net'
@@ -20,10 +23,12 @@ export type ForeignVerb = 'LIST' | 'SCAN' | 'HELP'
 
 interface Disguise {
   readonly verb: ForeignVerb
-  /** With the space that ends it, as it stands on the wire. */
+  /** The verb and its trailing space, as sent on the wire. */
   readonly start: Buffer
   readonly standIn: Buffer
-  /** How many letters the parser takes before it stops: it has other verbs that begin alike (LINK, SEARCH, HEAD). */
+  /**
+   * How many letters the parser consumes before it fails, because known verbs start the same way (LINK, SEARCH, HEAD).
+   */
   readonly taken: number
 }
 
@@ -45,7 +50,7 @@ interface ParseError extends Error {
   readonly rawPacket?: Buffer
 }
 
-/** A socket that was handed to the server a second time. */
+/** Wraps a socket so that it can be passed to the server a second time. */
 class TakenConnection extends Duplex {
   readonly wire: Socket
   readonly remoteAddress: string | undefined
@@ -80,20 +85,23 @@ class TakenConnection extends Duplex {
     this.destroy()
   }
 
-  /** Reads nothing more: another connection does. Answers that are under way still go out here. */
+  /**
+   * Stops reading from the socket, because another connection has taken it over. Pending responses are still written
+   * through this one.
+   */
   stopReading(): void {
     this.wire.off('data', this.#onData)
     this.wire.off('end', this.#onEnd)
     this.wire.off('timeout', this.#onTimeout)
   }
 
-  /** Ends as if its peer were gone, and leaves the wire to another connection. */
+  /** Closes this connection as if the peer had disconnected, but leaves the socket open for the next connection. */
   retire(): void {
     this.#ownsWire = false
     this.destroy()
   }
 
-  /** What the first request says. Once. */
+  /** Returns the foreign verb of the first request. Later calls return `undefined`. */
   takeVerb(): ForeignVerb | undefined {
     const verb = this.#verb
     this.#verb = undefined
@@ -117,7 +125,7 @@ class TakenConnection extends Duplex {
     done(error)
   }
 
-  // What node:http asks of a socket.
+  // The socket methods that node:http requires.
   setTimeout(milliseconds: number, onTimeout?: () => void): this {
     this.wire.setTimeout(milliseconds)
     if (onTimeout !== undefined) this.once('timeout', onTimeout)
@@ -136,45 +144,50 @@ class TakenConnection extends Duplex {
   }
 }
 
-/** The foreign verb that a request stands for. To be asked once a request, when it arrives. */
+/**
+ * Returns the foreign verb that the client actually sent, if any. Call it once per request, when the request arrives.
+ */
 export function takeForeignVerb(socket: object): ForeignVerb | undefined {
   return socket instanceof TakenConnection ? socket.takeVerb() : undefined
 }
 
 /**
- * Takes over the connections that send foreign verbs. `refuse` answers everything else that cannot be parsed, and
- * closes. `event` is how the server learns of a connection that HTTP is spoken on: over TLS, `secureConnection`.
+ * Takes over connections that send foreign verbs. `refuse` responds to any other unparsable input and closes the
+ * connection. `event` is the server event that announces a new HTTP connection (`secureConnection` for TLS).
  */
 export function acceptForeignVerbs(
   server: Server,
   event: 'connection' | 'secureConnection',
   refuse: (error: Error, socket: Duplex) => void,
 ): void {
-  const underWay = new WeakMap<object, Set<IncomingMessage>>()
-  /** What goes on, each time a request is answered, with a connection whose parser stopped. */
+  const inProgress = new WeakMap<object, Set<IncomingMessage>>()
+  /** For each connection whose parser has stopped, the callback to run whenever one of its responses finishes. */
   const waiting = new WeakMap<object, () => void>()
-  /** What somebody listened to before the server did: TLS to its own socket. */
+  /** The listeners that a socket had before the HTTP server added its own, such as those of the TLS layer. */
   const own = new WeakMap<object, Listeners>()
   server.prependListener(event, (socket: Duplex) => {
     if (!(socket instanceof TakenConnection)) own.set(socket, listenersOf(socket))
   })
   server.on('request', (request, response) => {
     const { socket } = request
-    const others = underWay.get(socket) ?? new Set()
-    underWay.set(socket, others.add(request))
+    const others = inProgress.get(socket) ?? new Set()
+    inProgress.set(socket, others.add(request))
     response.once('close', () => {
       others.delete(request)
       waiting.get(socket)?.()
     })
   })
-  /** Once all that came whole is answered. One that broke off in its body gets this answer itself. */
+  /**
+   * Sends the parse error once all complete requests have their responses. If a request broke off in its body, the
+   * error is its response.
+   */
   const refuseInTurn = (error: Error, socket: Duplex): void => {
-    if ([...(underWay.get(socket) ?? [])].some(({ complete }) => complete)) return
+    if ([...(inProgress.get(socket) ?? [])].some(({ complete }) => complete)) return
     waiting.delete(socket)
     refuse(error, socket)
   }
   server.on('clientError', (error: ParseError, socket: Duplex) => {
-    // What comes behind an error is part of nothing, or not that parser's any more.
+    // After a parse error, further data is either garbage or belongs to the next parser.
     if (waiting.has(socket)) return
     const found = error.code === 'HPE_INVALID_METHOD' ? foreignRequest(error) : undefined
     if (found === undefined) {
@@ -191,24 +204,27 @@ export function acceptForeignVerbs(
       )
     const wire = socket instanceof TakenConnection ? socket.wire : (socket as Socket)
     const connection = new TakenConnection(wire, found.verb, found.first)
-    const goOn = (): void => {
-      if ((underWay.get(socket)?.size ?? 0) > 0) return
+    const resumeWhenIdle = (): void => {
+      if ((inProgress.get(socket)?.size ?? 0) > 0) return
       waiting.set(socket, NOTHING)
-      // Never inside of the parser's own call.
+      // Deferred so that the handover never runs inside the parser's own callback.
       setImmediate(() => handOver(socket, theirs, connection, () => server.emit(event, connection)))
     }
-    waiting.set(socket, goOn)
-    goOn()
+    waiting.set(socket, resumeWhenIdle)
+    resumeWhenIdle()
   })
 }
 
 /**
- * For a connection whose follower is there. It must know nothing: the first connection lives as long as the wire, and
- * would hold through the map every one that came after it.
+ * The `waiting` callback for a connection that has been replaced. It must not be a closure: the first connection lives
+ * as long as the socket, so a closure would keep every later connection in memory through the map.
  */
 const NOTHING = (): void => undefined
 
-/** From the refused request line on, with a verb that Node takes, when that line starts with a foreign one. */
+/**
+ * If the rejected request line starts with a foreign verb, returns that verb and the data from that line on, rewritten
+ * with a verb that Node accepts.
+ */
 function foreignRequest({ rawPacket, bytesParsed }: ParseError): { verb: ForeignVerb; first: Buffer } | undefined {
   if (rawPacket === undefined || bytesParsed === undefined) return undefined
   for (const { verb, start, standIn, taken } of DISGUISES) {
@@ -222,7 +238,7 @@ function foreignRequest({ rawPacket, bytesParsed }: ParseError): { verb: Foreign
 
 function handOver(before: Duplex, theirs: Listeners, connection: TakenConnection, serveAgain: () => void): void {
   const { wire } = connection
-  // The answer before closes the connection: nothing behind it counts.
+  // The previous response closed the connection, so any later requests are ignored.
   if (before.writableEnded || before.destroyed || wire.writableEnded || wire.destroyed) {
     connection.stopReading()
     return
@@ -234,8 +250,8 @@ function handOver(before: Duplex, theirs: Listeners, connection: TakenConnection
 }
 
 /**
- * Ends the first parser's interest in the socket: what the server listened to is let go, and for its side the peer is
- * gone, so that its parser is given back.
+ * Detaches the first parser from the socket. Removes the server's listeners and calls its `close` listeners, so that
+ * Node releases the parser.
  */
 function letGo(wire: Socket, theirs: Listeners): void {
   for (const [event, listeners] of theirs) {
@@ -255,7 +271,7 @@ function listenersOf(socket: Duplex): Listeners {
   return EVENTS.map((event) => [event, socket.listeners(event) as (() => void)[]] as const)
 }
 
-/** What TLS listens to of its own socket stays. */
+/** Returns the listeners in `all` that are not in `own`, so that the TLS layer's listeners stay attached. */
 function beside(own: Listeners, all: Listeners): Listeners {
   return all.map(([event, listeners], index) => {
     const kept = own[index]?.[1] ?? []

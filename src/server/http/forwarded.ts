@@ -1,29 +1,32 @@
 /**
- * X-Forwarded-For: whose address a request has. Pure.
+ * Determines a request's client address from X-Forwarded-For. Pure.
  *
- * Invariant: only a peer in `trusted` may say that it speaks for somebody else (S30); everybody else is refused, or is
- * taken for what its socket says. The texts are Vault's.
+ * Invariant: only a peer in `trusted` may forward another client's address (S30). For any other peer, the request is
+ * rejected or the socket address is used. The error messages follow Vault's.
  */
 import { isIP } from 'node:net'
 import { cidrsAllow } from '../logical/cidr.ts'
 
 export interface ForwardedFor {
-  /** Addresses and networks of the proxies. */
+  /** The addresses and CIDR blocks of the trusted proxies. */
   readonly trusted: readonly string[]
-  /** Proxies behind the nearest one: so many entries are passed over, from the end of the chain. */
+  /** How many entries to skip from the end of the chain: the number of proxies besides the nearest one. */
   readonly skipHops: number
-  /** What happens to the header of a peer that is not trusted. */
+  /** How to handle the header when it comes from an untrusted peer. */
   readonly untrusted: 'reject' | 'ignore'
-  /** What happens to a request without the header. */
+  /** How to handle a request without the header. */
   readonly absent: 'reject' | 'ignore'
 }
 
 export type Source =
   | { readonly kind: 'address'; readonly address: string }
-  /** 400, with this text. */
+  /** The request is rejected with status 400 and this message. */
   | { readonly kind: 'refused'; readonly text: string }
 
-/** `peer` is the address of the socket; `header` the chain, joined with commas. */
+/**
+ * Returns the client address of a request. `peer` is the socket address, and `header` is the comma-separated
+ * X-Forwarded-For chain.
+ */
 export function sourceOf(rule: ForwardedFor, peer: string, header: string): Source {
   if (header === '') {
     if (rule.absent === 'ignore') return { kind: 'address', address: peer }
@@ -40,7 +43,7 @@ export function sourceOf(rule: ForwardedFor, peer: string, header: string): Sour
       `malformed x-forwarded-for configuration or request, hops to skip (${rule.skipHops}) would skip before earliest chain link (chain length ${chain.length})`,
     )
   }
-  if (isIP(address) === 0) return refused('x-forwarded-for does not hold an address')
+  if (isIP(address) === 0) return refused('x-forwarded-for does not contain a valid IP address')
   return { kind: 'address', address }
 }
 

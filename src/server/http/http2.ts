@@ -1,14 +1,17 @@
 /**
- * HTTP/2 on a TLS listener, for clients that ask for it by ALPN. What is asked and answered is `answer.ts`, as for every
- * other connection.
+ * HTTP/2 on TLS listeners, for clients that negotiate it through ALPN. Requests are handled by `answer.ts`, as for
+ * HTTP/1.1.
  *
- * Invariants: one connection holds at most so many requests at work, whatever it has reset (a reset frees its stream,
- * not the work that it began), and so many bytes of arriving bodies; one that resets or overruns again and again is ended
- * (CVE-2023-44487). A request has the same time to arrive and to be answered as over HTTP/1.1, and its answer as long to
- * be taken. Framing is nghttp2's: a length that does not fit, a header that HTTP/2 has not, a CR in a value end the
- * stream or the connection before anything here sees a request (S47).
+ * Invariants:
+ * - Each connection has a limit on requests in progress and on buffered body bytes. A reset request still counts,
+ *   because a reset frees the stream but does not stop the work.
+ * - A connection that repeatedly resets streams or exceeds the request limit is closed (CVE-2023-44487).
+ * - The timeouts for receiving and handling a request are the same as for HTTP/1.1. The client has the same time again
+ *   to read the response.
+ * - nghttp2 validates the framing. A wrong length, a header that HTTP/2 forbids or a CR in a value closes the stream or
+ *   connection before this file sees the request (S47).
  *
- * Not here: HTTP/2 without TLS.
+ * HTTP/2 without TLS is not supported.
  */
 import {
   constants,
@@ -28,14 +31,17 @@ import { Patience } from './patience.ts'
 import { refusal, refusalFor } from './request.ts'
 import { sendStream } from './stream.ts'
 
-/** Requests at work at once on one connection. Go's servers allow 250, browsers open one connection for each 100. */
+/**
+ * The maximum number of concurrent requests per connection. Go servers allow 250, and browsers open one connection per
+ * 100.
+ */
 const MAX_IN_PROGRESS = 100
-/** A header block, unpacked. Tokens are at most half of it. */
+/** The maximum size of a decompressed header block. A token is at most half this size. */
 const MAX_HEADER_BYTES = 64 * 1024
-/** How often a connection may reset or overrun: at once, and each second. */
+/** The rate limit on a connection's resets and excess requests: a burst size and a rate per second. */
 const RESETS = { atOnce: 200, eachSecond: 20 }
 
-/** Of Node, for what nghttp2 refuses. */
+/** Node's error codes for frames that nghttp2 rejects. */
 const OF_FRAMES = /^ERR_HTTP2_(?:ERROR|TOO_MANY_INVALID_FRAMES)$/
 
 const { NGHTTP2_CANCEL, NGHTTP2_ENHANCE_YOUR_CALM, NGHTTP2_NO_ERROR, NGHTTP2_REFUSED_STREAM } = constants
@@ -47,62 +53,64 @@ export interface Http2Options {
 }
 
 export interface Http2Side {
-  /** Lets requests under way finish, for at most so many ms. */
+  /** Closes all sessions, giving requests in progress up to `withinMs` to finish. */
   close(withinMs: number): void
 }
 
-/** What one connection has at work. */
+/** The state of one HTTP/2 connection. */
 interface Connection {
   readonly session: ServerHttp2Session
   readonly budget: BodyBudget
-  readonly patience: Patience
+  readonly resetLimiter: Patience
   readonly peerAddress: string
   readonly peerPort: number
-  atWork: number
+  inProgress: number
 }
 
-/** Takes the connections that agreed on `h2` away from `server`, which goes on with all others. */
+/**
+ * Takes over the connections of `server` that negotiated `h2`. The server continues to handle all other connections.
+ */
 export function speakHttp2(server: SecureServer, options: Http2Options): Http2Side {
   const { rules } = options
   const { listener } = rules
   const sessions = new Set<ServerHttp2Session>()
   let closing = false
-  const spoken = createServer({
+  const http2Server = createServer({
     maxSessionMemory: 10,
     maxSessionInvalidFrames: 100,
     maxSessionRejectedStreams: 100,
     settings: { maxConcurrentStreams: MAX_IN_PROGRESS, maxHeaderListSize: MAX_HEADER_BYTES },
   })
-  // What goes wrong on a connection is its peer's, and the connection is over.
-  spoken.on('sessionError', () => undefined)
-  spoken.on('session', (session) => {
+  // Session errors are caused by the peer and already close the connection, so ignore them.
+  http2Server.on('sessionError', () => undefined)
+  http2Server.on('session', (session) => {
     sessions.add(session)
     session.once('close', () => sessions.delete(session))
-    // Its handshake was under way when the server stopped.
+    // The handshake was still in progress when the server began to stop.
     if (closing) session.close()
     const connection: Connection = {
       session,
       budget: { left: Math.max(2 * MAX_BODY_BYTES, listener.maxBodyBytes ?? 0) },
-      patience: new Patience(RESETS, Date.now()),
+      resetLimiter: new Patience(RESETS, Date.now()),
       peerAddress: session.socket.remoteAddress ?? '',
       peerPort: session.socket.remotePort ?? 0,
-      atWork: 0,
+      inProgress: 0,
     }
     session.on('error', ({ code = '' }: NodeJS.ErrnoException) => {
-      // Not those of the socket, nor what the peer says went wrong on its side.
+      // Report only framing errors, not socket errors or errors that the peer reports about itself.
       if (OF_FRAMES.test(code))
         rules.noteMalformed({ flaw: 'framing', status: 0, code, address: connection.peerAddress })
     })
     session.setTimeout(listener.idleTimeoutMs ?? IDLE_TIMEOUT_MS)
     session.on('timeout', () => {
-      if (connection.atWork === 0) session.close()
+      if (connection.inProgress === 0) session.close()
     })
     session.on('stream', (stream, headers) => accept(connection, stream, headers, options))
   })
   const speakHttp1 = server.listeners('secureConnection') as ((this: SecureServer, socket: Duplex) => void)[]
   server.removeAllListeners('secureConnection')
   server.on('secureConnection', (socket) => {
-    if (socket.alpnProtocol === 'h2') spoken.emit('connection', socket)
+    if (socket.alpnProtocol === 'h2') http2Server.emit('connection', socket)
     else for (const speak of speakHttp1) speak.call(server, socket)
   })
   return {
@@ -123,17 +131,17 @@ function accept(
   headers: IncomingHttpHeaders,
   options: Http2Options,
 ): void {
-  // A stream that breaks is its peer's doing; what was asked for is told by the answer.
+  // Stream errors are caused by the peer, so ignore them. The outcome of the request is reported through its response.
   stream.on('error', () => undefined)
   const strike = (): void => {
-    if (!connection.patience.strike(Date.now())) endUncalm(connection, options.rules)
+    if (!connection.resetLimiter.strike(Date.now())) endUncalm(connection, options.rules)
   }
-  // Reset before anybody looked at it.
+  // The client reset the stream before handling began.
   if (stream.destroyed || stream.closed) {
     strike()
     return
   }
-  if (connection.atWork >= MAX_IN_PROGRESS) {
+  if (connection.inProgress >= MAX_IN_PROGRESS) {
     stream.close(NGHTTP2_REFUSED_STREAM)
     strike()
     return
@@ -141,9 +149,9 @@ function accept(
   stream.once('close', () => {
     if (!stream.writableFinished) strike()
   })
-  connection.atWork += 1
+  connection.inProgress += 1
   void serve(connection, stream, headers, options).finally(() => {
-    connection.atWork -= 1
+    connection.inProgress -= 1
   })
 }
 
@@ -153,7 +161,10 @@ function endUncalm({ session, peerAddress }: Connection, { noteMalformed }: List
   session.destroy(new Error('too many resets on one connection'), NGHTTP2_ENHANCE_YOUR_CALM)
 }
 
-/** Resolves when the answer is out, or nobody waits for it any more; and the work is done in either case. */
+/**
+ * Serves one request. Resolves once the work is done and either the response has been sent or the client has stopped
+ * waiting for it.
+ */
 async function serve(
   { peerAddress, peerPort, budget }: Connection,
   stream: ServerHttp2Stream,
@@ -199,14 +210,14 @@ async function serve(
     await sendStream(stream, answer.stream, { begin, stallMs: withinMs })
     await over(stream, withinMs)
   } catch (error) {
-    const told = refusalFor(error)
-    if (told === undefined) report(error, method)
+    const clientError = refusalFor(error)
+    if (clientError === undefined) report(error, method)
     if (!stream.headersSent && !stream.destroyed)
-      await send(stream, answerOf(told ?? { status: 500, body: INTERNAL_ERROR }, listener), withinMs)
+      await send(stream, answerOf(clientError ?? { status: 500, body: INTERNAL_ERROR }, listener), withinMs)
   }
 }
 
-/** The answer to a body that has not arrived in time. Never, when it has. */
+/** Resolves with the given response if the body does not arrive within `withinMs`. Otherwise never resolves. */
 function lateBody(stream: ServerHttp2Stream, withinMs: number, answer: () => Answer): Promise<Answer> {
   return new Promise((resolve) => {
     if (stream.endAfterHeaders) return
@@ -216,21 +227,24 @@ function lateBody(stream: ServerHttp2Stream, withinMs: number, answer: () => Ans
   })
 }
 
-/** Resolves when the stream is over. Whoever does not take the answer in time gets no more of it. */
+/**
+ * Sends a response and resolves when the stream closes. The stream is cancelled if the client does not read the
+ * response in time.
+ */
 function send(stream: ServerHttp2Stream, { status, headers, body }: Answer, withinMs: number): Promise<void> {
   const done = over(stream, withinMs)
-  // What is left of the request is not read.
+  // Close the stream without reading the rest of the request.
   stream.once('finish', () => {
     if (!stream.endAfterHeaders && !stream.readableEnded) stream.close(NGHTTP2_NO_ERROR)
   })
   const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) }
   stream.respond({ ...byName(headers), ...length, ':status': status })
-  // Ended already where the status or the method has no body.
+  // The stream has already ended if the status or method allows no body.
   if (!stream.writableEnded) stream.end(body)
   return done
 }
 
-/** Resolves when nothing of the stream is left, or, cut off, after so long. */
+/** Resolves when the stream closes. Cancels the stream if it is still open after `withinMs`. */
 function over(stream: ServerHttp2Stream, withinMs: number): Promise<void> {
   return new Promise((resolve) => {
     if (stream.closed) {

@@ -1,31 +1,32 @@
-/** Where the server listens, and what each place asks of a connection. */
+/** Listener settings: where the server listens, and the TLS options and limits of each listener. */
 import type { ForwardedFor } from './forwarded.ts'
 import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3'
 
 export interface TlsSettings {
-  /** PEM: the server's certificate, then those between it and its authority. */
+  /** The server certificate followed by any intermediate certificates, in PEM format. */
   readonly certificate: Buffer
-  /** PEM, without a passphrase. */
+  /** The private key in PEM format, without a passphrase. */
   readonly key: Buffer
   /** Default TLSv1.2. */
   readonly minVersion?: TlsVersion | undefined
-  /** Default: the newest there is. */
+  /** Default: the newest supported version. */
   readonly maxVersion?: TlsVersion | undefined
   /**
-   * Default `ask`: whoever has none, or one that nobody vouches for, still connects, and what it is worth is judged
-   * where somebody logs in with it. `require` ends the handshake unless `clientAuthority` signed it.
+   * Whether to request a client certificate. With `ask` (the default), clients can connect without a certificate or
+   * with an untrusted one, and the certificate is only validated when it is used to log in. With `require`, the
+   * handshake fails unless `clientAuthority` signed the certificate.
    */
   readonly clientCertificate?: 'none' | 'ask' | 'require' | undefined
-  /** PEM. */
+  /** The CA certificate for verifying client certificates, in PEM format. */
   readonly clientAuthority?: Buffer | undefined
 }
 
 interface Limits {
-  /** Largest body, in bytes. Default 32 MiB. */
+  /** The maximum request body size, in bytes. Default 32 MiB. */
   readonly maxBodyBytes?: number | undefined
-  /** For one request, in ms: to arrive, and then to be answered. Default 90,000. */
+  /** The timeout in ms for receiving a request, and again for handling it. Default 90,000. */
   readonly requestTimeoutMs?: number | undefined
   /** How long a connection may wait for its next request, in ms. Default 65,000. */
   readonly idleTimeoutMs?: number | undefined
@@ -34,32 +35,32 @@ interface Limits {
 export interface TcpListener extends Limits {
   readonly kind: 'tcp'
   readonly host: string
-  /** 0 picks a free one. */
+  /** Use 0 to pick a free port. */
   readonly port: number
-  /** Plain HTTP without it. */
+  /** If omitted, the listener serves plain HTTP. */
   readonly tls?: TlsSettings | undefined
-  /** Whether `sys/metrics` needs no token here. Default: it does. */
+  /** Whether `sys/metrics` can be read without a token on this listener. Default: false. */
   readonly openMetrics?: boolean | undefined
-  /** Without it the header counts for nothing: the address of the socket does. */
+  /** If omitted, X-Forwarded-For is ignored and the socket address is used. */
   readonly forwardedFor?: ForwardedFor | undefined
 }
 
 export interface UnixListener extends Limits {
   readonly kind: 'unix'
   readonly path: string
-  /** Default 0600. */
+  /** The file mode of the socket. Default 0600. */
   readonly mode?: number | undefined
-  /** Default: this process's own. */
+  /** The owner of the socket file. Defaults to the user and group of this process. */
   readonly uid?: number | undefined
   readonly gid?: number | undefined
 }
 
 export type Listener = TcpListener | UnixListener
 
-/** A listener cannot be opened. Its messages hold no piece of a key. */
+/** Thrown when a listener cannot be opened. The message never contains key material. */
 export class ListenError extends CodedError<'listen-port-taken' | 'listen-refused' | 'listen-tls'> {}
 
-/** `127.0.0.1:8200`, `[::1]:8200` or the path of a socket. */
+/** Formats a listener's address: `127.0.0.1:8200`, `[::1]:8200` or a socket path. */
 export function placeOf(listener: Listener): string {
   if (listener.kind === 'unix') return listener.path
   return `${listener.host.includes(':') ? `[${listener.host}]` : listener.host}:${listener.port}`

@@ -1,8 +1,9 @@
 /**
- * What is refused before it is any request of the API. No audit device hears of it, so whoever keeps a log does.
+ * Reports requests that are rejected before they reach the API. Audit devices never see them, so they go to the server
+ * log.
  *
- * Invariant: a client that sends nothing else does not fill a log: so many at once and so many a second are told, the
- * others are counted.
+ * Invariant: a client that sends only malformed requests cannot flood the log. Reports are rate-limited, and suppressed
+ * ones are counted.
  */
 import type { MalformedRequest } from '../core/index.ts'
 import { Patience } from './patience.ts'
@@ -11,12 +12,15 @@ export type NoteMalformed = (request: Omit<MalformedRequest, 'untold'>) => void
 
 const TOLD = { atOnce: 20, eachSecond: 1 }
 
-/** `now` in unix milliseconds. */
+/**
+ * Wraps `tell` in a rate limit. Each report includes the number suppressed since the previous one. `now` returns Unix
+ * milliseconds.
+ */
 export function tellingSome(tell: (request: MalformedRequest) => void, now: () => number): NoteMalformed {
-  const patience = new Patience(TOLD, now())
+  const limiter = new Patience(TOLD, now())
   let untold = 0
   return (request) => {
-    if (patience.strike(now())) {
+    if (limiter.strike(now())) {
       tell({ ...request, untold })
       untold = 0
     } else untold += 1

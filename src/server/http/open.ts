@@ -1,8 +1,8 @@
 /**
- * A listener -> a bound server of Node. Nothing here reads a request.
+ * Creates and binds a Node server for a listener. Requests are handled elsewhere.
  *
- * Invariant: a socket file of a server that is gone is replaced; one that somebody answers on, and any other file, is
- * left alone.
+ * Invariant: a stale socket file is replaced. A socket that is still in use, or any other kind of file, is never
+ * touched.
  */
 import { chmodSync, chownSync, lstatSync, unlinkSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
@@ -19,12 +19,15 @@ import {
 } from './listener.ts'
 
 const ALPN_PROTOCOLS = ['h2', 'http/1.1']
-/** 1 MiB of headers, as Go allows. */
+/** The header size limit: 1 MiB, the same as in Go. */
 const MAX_HEADER_BYTES = 1024 * 1024
 export const REQUEST_TIMEOUT_MS = 90_000
 export const IDLE_TIMEOUT_MS = 65_000
 
-/** Not bound yet. @throws {ListenError} when the certificate or the key cannot be used */
+/**
+ * Creates the server for a listener, without binding it.
+ * @throws {ListenError} if the certificate or key cannot be used
+ */
 export function createHttpServer(listener: Listener): Server {
   const requestTimeout = listener.requestTimeoutMs ?? REQUEST_TIMEOUT_MS
   const options = {
@@ -40,13 +43,13 @@ export function createHttpServer(listener: Listener): Server {
 }
 
 /**
- * Another certificate, key and client authority for new connections; those that are open keep what they have.
- * @throws {ListenError} when they cannot be used; the server then keeps what it has
+ * Replaces the certificate, key and client CA for new connections. Open connections are not affected.
+ * @throws {ListenError} if the new settings cannot be used, in which case the server keeps the old ones
  */
 export function renewPair(server: SecureServer, listener: TcpListener, tls: TlsSettings): void {
   withPair(listener, () => {
     const { cert, key, ...rest } = secureOptions(tls)
-    // Tried first: the server would forget its old pair before it looks at the new one.
+    // Validate first, because `setSecureContext` discards the old certificate and key before it checks the new ones.
     createSecureContext({ ...rest, cert, key })
     server.setSecureContext({ ...rest, cert, key })
   })
@@ -59,7 +62,7 @@ function withPair<T>(listener: Listener, use: () => T): T {
     const reason = cause instanceof Error ? cause.message : String(cause)
     throw new ListenError(
       'listen-tls',
-      `the certificate and key for ${placeOf(listener)} cannot be used (${reason}): both must be PEM, belong together and have no passphrase`,
+      `cannot use the certificate and key for ${placeOf(listener)} (${reason}): both must be in PEM format, match each other and have no passphrase`,
       { cause },
     )
   }
@@ -101,8 +104,8 @@ export async function bind(server: Server, listener: Listener): Promise<void> {
 function takenText(listener: Listener): string {
   const place = placeOf(listener)
   return listener.kind === 'tcp'
-    ? `${place} is taken by another process: stop it, or choose another port with --port`
-    : `${place} is there and is no socket that a server left behind: remove it, stop its server, or choose another path`
+    ? `${place} is in use by another process: stop that process, or choose another port with --port`
+    : `${place} already exists and is not a stale socket: remove it, stop the server that uses it, or choose another path`
 }
 
 async function bindSocketFile(server: Server, { path, mode = 0o600, uid, gid }: UnixListener): Promise<void> {

@@ -1,9 +1,9 @@
 /**
- * The canonical path of a request: decoded once, checked, slashes collapsed. Every later step (policy, audit, routing,
- * storage) sees this one text, so no two of them can understand a path differently (S7, S8).
+ * Computes the canonical path of a request: decoded once, validated, and with repeated slashes collapsed. Every later
+ * step (policy, audit, routing, storage) uses this same string, so they cannot interpret a path differently (S7, S8).
  */
 
-/** Longer decoded paths are refused. In bytes of UTF-8; Vault leaves this to its storage. */
+/** The maximum length of a decoded path, in UTF-8 bytes. Vault leaves this limit to its storage backend. */
 const MAX_PATH_LENGTH = 2048
 
 export type CanonicalPath =
@@ -12,12 +12,12 @@ export type CanonicalPath =
 
 const PREFIX = '/v1/'
 /**
- * What the fast way accepts as it is: nothing to decode, no dot segment, no double slash. Each character has one way to
- * match, so a path that does not match is known in one pass, however long it is.
+ * Matches paths that are already canonical (no percent-encoding, dot segments or double slashes), for the fast path.
+ * Each character can match in only one way, so even a long mismatch is detected in one pass.
  */
 const PLAIN = /^[\w\-~:@!$&'()*+,;=]+(?:[./][\w\-~:@!$&'()*+,;=]+)*\/?$/
 
-/** `target` is the request target up to the query, as it came over the wire. Gives the path below `/v1/`. */
+/** Returns the canonical path after `/v1/`. `target` is the raw request target without the query string. */
 export function canonicalPath(target: string): CanonicalPath {
   if (!target.startsWith(PREFIX)) return { kind: 'refused', status: 404, text: undefined }
   const raw = target.slice(PREFIX.length)
@@ -41,7 +41,7 @@ export function canonicalPath(target: string): CanonicalPath {
   return { kind: 'path', path: collapsed }
 }
 
-/** Go's unicode.IsPrint, nearly: letters, marks, numbers, punctuation, symbols, and of the spaces only U+0020. */
+/** Approximates Go's unicode.IsPrint: letters, marks, numbers, punctuation, symbols and the ASCII space (U+0020). */
 function isPrintable(text: string): boolean {
   return /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]*$/u.test(text)
 }

@@ -1,4 +1,7 @@
-/** How often somebody may do what costs more than it should: so often at once, and so often a second after that. Pure. */
+/**
+ * A token bucket that limits how often a client may do something costly: a burst of `atOnce`, then `eachSecond` per
+ * second. Pure.
+ */
 export interface PatienceLimits {
   readonly atOnce: number
   readonly eachSecond: number
@@ -9,14 +12,17 @@ export class Patience {
   #left: number
   #at: number
 
-  /** `now` in unix milliseconds. */
+  /** `now` is in Unix milliseconds. */
   constructor(limits: PatienceLimits, now: number) {
     this.#limits = limits
     this.#left = limits.atOnce
     this.#at = now
   }
 
-  /** False when it was once too often; that counts for nothing later. A clock that goes back gives nothing. */
+  /**
+   * Takes one token, or returns false if none is left. A rejected call costs nothing. If the clock goes backwards, no
+   * tokens are added.
+   */
   strike(now: number): boolean {
     const { atOnce, eachSecond } = this.#limits
     const passed = Math.max(0, now - this.#at) / 1000

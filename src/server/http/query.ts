@@ -1,4 +1,4 @@
-/** The query as request data, and the switches among it that choose the operation. */
+/** Parses the query string into request data and the `list` and `scan` flags, which select the operation. */
 import type { JsonObject, JsonValue } from '../../base/json/json.ts'
 
 export type Query =
@@ -8,7 +8,10 @@ export type Query =
 const TRUE = new Set(['1', 't', 'T', 'TRUE', 'true', 'True'])
 const FALSE = new Set(['0', 'f', 'F', 'FALSE', 'false', 'False'])
 
-/** `search` without its question mark. A repeated name gives a list. `list` and `scan` are taken out of the data. */
+/**
+ * Parses a query string, given without the leading `?`. A repeated name becomes a list. `list` and `scan` are removed
+ * from the data.
+ */
 export function parseQuery(search: string): Query {
   const data = Object.create(null) as JsonObject
   const switches = { list: false, scan: false }

@@ -1,15 +1,15 @@
-/** The head of a request -> what the core understands, or the refusal that it gets at once. */
+/** Converts the request line and headers into a `CoreRequest`, or into an immediate error response. */
 import type { IncomingHttpHeaders } from 'node:http'
 import { type CoreMethod, type CoreReply, type CoreRequest, type Flaw, takesUpload } from '../core/index.ts'
 import { LogicalError } from '../logical/index.ts'
 import { canonicalPath } from './path.ts'
 import { parseQuery } from './query.ts'
 
-/** As it came, from wherever it came. */
+/** The request line and headers as received, from any transport. */
 export interface Head {
-  /** LIST, SCAN and HELP by their own names. */
+  /** The HTTP method. LIST, SCAN and HELP appear under their real names. */
   readonly method: string
-  /** The request target with its query. */
+  /** The request target, including the query string. */
   readonly url: string
   readonly headers: IncomingHttpHeaders
   readonly remoteAddress: string
@@ -17,12 +17,12 @@ export interface Head {
   readonly openMetrics: boolean
 }
 
-/** What is to be read behind the head. */
+/** The kind of body to read after the headers. */
 export type BodyKind = 'none' | 'document' | 'upload'
 
 export type ReadHead =
   | { readonly kind: 'request'; readonly request: CoreRequest; readonly body: BodyKind }
-  /** Without a flaw it is merely for nothing that is here. */
+  /** `flaw` is `undefined` if the request is well-formed but its path is outside the API. */
   | { readonly kind: 'refused'; readonly reply: CoreReply; readonly flaw: Flaw | undefined }
 
 const METHODS: ReadonlyMap<string, CoreMethod> = new Map([
@@ -49,7 +49,7 @@ export function readHead(head: Head): ReadHead {
   const path = canonicalPath(mark === -1 ? url : url.slice(0, mark))
   if (path.kind === 'refused') return refused(path.status, path.text, path.status === 404 ? undefined : 'path')
   const token = tokenOf(headers)
-  if (token === undefined) return refused(400, 'the token header is too long or holds control characters', 'token')
+  if (token === undefined) return refused(400, 'the token header is too long or contains control characters', 'token')
   const query = mark === -1 ? undefined : parseQuery(url.slice(mark + 1))
   if (query?.kind === 'refused') return refused(400, undefined, 'query')
   const request: CoreRequest = {
@@ -78,7 +78,7 @@ export function refusal(status: number, text: string | undefined): CoreReply {
   return { status, body: text === undefined ? NO_ERRORS : `${JSON.stringify({ errors: [text] })}\n` }
 }
 
-/** What an error says to the client by itself; `undefined` for a bug. */
+/** Returns the error response for a `LogicalError`, or `undefined` for any other error, which is a bug. */
 export function refusalFor(error: unknown): CoreReply | undefined {
   return error instanceof LogicalError ? refusal(error.status, error.clientText) : undefined
 }
@@ -87,7 +87,10 @@ function refused(status: number, text: string | undefined, flaw: Flaw | undefine
   return { kind: 'refused', flaw, reply: refusal(status, text) }
 }
 
-/** X-Vault-Token, else a bearer token; empty when there is none, `undefined` when it cannot be one (S56). */
+/**
+ * Returns the X-Vault-Token header, or else the bearer token. Returns an empty string if there is neither, and
+ * `undefined` if the value cannot be a valid token (S56).
+ */
 function tokenOf(headers: IncomingHttpHeaders): string | undefined {
   const { authorization } = headers
   const token =

@@ -1,8 +1,8 @@
 /**
- * The HTTP front: a server of Node for each listener, and what it hands over to `answer.ts` and writes back; the same at
- * every listener. HTTP/1.1 here, HTTP/2 over TLS in `http2.ts`.
+ * The HTTP layer. Runs one Node server per listener, passes each request to `answer.ts` and writes the response. This
+ * file handles HTTP/1.1, and `http2.ts` handles HTTP/2 over TLS.
  *
- * Invariant: after something that cannot be parsed nothing on that connection is trusted (S47).
+ * Invariant: after a parse error, no further data on that connection is trusted (S47).
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { Server as SecureServer } from 'node:https'
@@ -21,57 +21,72 @@ import { NO_ERRORS, refusalFor } from './request.ts'
 import { sendStream } from './stream.ts'
 
 export interface HttpOptions {
-  /** At least one. */
+  /** The listeners to open. Must not be empty. */
   readonly listeners: readonly Listener[]
-  /** Called for an error that is a bug here, with the request id. The client sees a bare 500. */
+  /** Called for unexpected errors (bugs) in the HTTP layer. The client gets a generic 500. */
   readonly onInternalError?: (error: unknown, where: string) => void
-  /** Called for what is refused before it is any request. Not for each one of a flood. Default: nobody is told. */
+  /**
+   * Called for requests that are rejected before they reach the API. Calls are rate-limited. By default nothing is
+   * reported.
+   */
   readonly onMalformed?: (request: MalformedRequest) => void
-  /** How long requests under way may take once the server stops, in ms. Then their connections are cut. Default 10,000. */
+  /**
+   * How long requests in progress may take to finish during shutdown before their connections are closed, in ms.
+   * Default 10,000.
+   */
   readonly stopWithinMs?: number
-  /** Makes requests fail on purpose. */
+  /** Injects request failures. */
   readonly testOnlyFaults?: FaultSource
 }
 
 export interface HttpFront {
-  /** One a listener: `http://127.0.0.1:8200`, `https://[::1]:8200`, `unix:///run/plenum.sock`. */
+  /** One address per listener: `http://127.0.0.1:8200`, `https://[::1]:8200`, `unix:///run/plenum.sock`. */
   readonly addresses: readonly string[]
-  /** See `EmbeddedServer.renewTls`. One a listener with TLS that lies where one of `listeners` does. */
+  /**
+   * See `EmbeddedServer.renewTls`. Returns one result for each open TLS listener whose address matches one of
+   * `listeners`.
+   */
   renewTls(listeners: readonly Listener[]): readonly TlsRenewal[]
-  /** Stops accepting, lets requests under way finish, closes idle connections. */
+  /** Stops accepting connections, closes idle ones and lets requests in progress finish. */
   close(): Promise<void>
 }
 
-/** Of one listener. */
+/** The result of reloading one listener's TLS settings. */
 export type TlsRenewal =
   | { readonly kind: 'renewed'; readonly address: string }
   | { readonly kind: 'kept'; readonly address: string; readonly error: ListenError }
 
 const STOP_WITHIN_MS = 10_000
 
-/** Whether the server is stopping: every answer then closes its connection. */
+/** The shutdown state. Once shutdown has begun, every response closes its connection. */
 interface Stop {
   begun: boolean
 }
 
-/** What one listener asks of a request. */
+/** A listener's request settings, plus the shutdown state. */
 interface Rules extends ListenerRules {
   readonly stop: Stop
 }
 
-/** @throws {ListenError} when one of the listeners cannot be opened; then none is. */
+/**
+ * Opens all listeners.
+ * @throws {ListenError} if any listener cannot be opened, in which case none is left open
+ */
 export async function listen(core: Core, options: HttpOptions): Promise<HttpFront> {
   const report = options.onInternalError ?? (() => undefined)
   const noteMalformed = tellingSome(options.onMalformed ?? (() => undefined), Date.now)
   const stop: Stop = { begun: false }
   const servers: Server[] = []
-  const spoken: Http2Side[] = []
-  /** The last request of a connection: Node would carry out those of a pipelining client at once, and out of order. */
+  const http2Handles: Http2Side[] = []
+  /**
+   * The latest request on each connection. Pipelined requests are chained after it, because Node would otherwise run
+   * them concurrently and out of order.
+   */
   const answering = new WeakMap<object, Promise<void>>()
   const close = async (): Promise<void> => {
     stop.begun = true
     const withinMs = options.stopWithinMs ?? STOP_WITHIN_MS
-    for (const side of spoken) side.close(withinMs)
+    for (const handle of http2Handles) handle.close(withinMs)
     await Promise.all(servers.map((server) => stopServer(server, withinMs)))
   }
   const addresses: string[] = []
@@ -85,13 +100,13 @@ export async function listen(core: Core, options: HttpOptions): Promise<HttpFron
         const answer = (): Promise<void> =>
           serve(core, message, response, rules).catch((error: unknown) => {
             if (error instanceof ClientGone) return
-            const told = refusalFor(error)
-            if (told === undefined) report(error, message.method ?? '')
-            reply(response, answerOf(told ?? { status: 500, body: INTERNAL_ERROR }, listener), rules)
+            const clientError = refusalFor(error)
+            if (clientError === undefined) report(error, message.method ?? '')
+            reply(response, answerOf(clientError ?? { status: 500, body: INTERNAL_ERROR }, listener), rules)
           })
         answering.set(message.socket, before === undefined ? answer() : before.then(answer))
       })
-      if (server instanceof SecureServer) spoken.push(speakHttp2(server, { core, rules, report }))
+      if (server instanceof SecureServer) http2Handles.push(speakHttp2(server, { core, rules, report }))
       acceptForeignVerbs(server, secure ? 'secureConnection' : 'connection', (error, socket) =>
         refuseUnparsable(error, socket, noteMalformed),
       )
@@ -187,14 +202,17 @@ interface PeerSocket extends Duplex {
   readonly remoteAddress?: string | undefined
 }
 
-/** Answers what the parser refused, and closes: after a framing error nothing on this connection can be trusted (S47). */
+/**
+ * Responds to input that the parser rejected and closes the connection, because nothing after a framing error can be
+ * trusted (S47).
+ */
 function refuseUnparsable(
   { code = '' }: NodeJS.ErrnoException,
   socket: PeerSocket,
   noteMalformed: NoteMalformed,
 ): void {
   const { remoteAddress: address = '' } = socket
-  // What is no error of HTTP is one of the connection: a TLS handshake that failed, a peer that is gone.
+  // Any non-HTTP error is a connection error, such as a failed TLS handshake or a disconnected peer.
   if (!socket.writable || !/^(?:HPE|ERR_HTTP)_/.test(code)) {
     if (/^ERR_(?:SSL|TLS)_/.test(code)) noteMalformed({ flaw: 'tls', status: 0, code, address })
     socket.destroy()

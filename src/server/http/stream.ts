@@ -1,13 +1,13 @@
 /**
- * An answer of bytes onto the wire, no faster than the client takes it.
+ * Streams a binary response to the client, with backpressure.
  *
- * Invariant: however it ends, whoever makes the bytes is told, so that what is held for them is let go. An answer that
- * could not be finished is cut off: the client sees a broken transfer, never a short one that looks whole.
+ * Invariant: the source iterator is always closed, so that it can release its resources. If the response cannot be
+ * completed, the connection is aborted, so the client never mistakes a truncated response for a complete one.
  */
 import type { Writable } from 'node:stream'
 import type { ByteStream } from '../logical/index.ts'
 
-/** The answering side of a request, of either HTTP version. */
+/** The writable response, for either HTTP version. */
 export interface Sink extends Writable {
   readonly headersSent: boolean
   setTimeout(ms: number, then?: () => void): unknown
@@ -16,11 +16,14 @@ export interface Sink extends Writable {
 export interface StreamRules {
   /** Sends status and headers. */
   readonly begin: () => void
-  /** How long a client may take nothing, in ms. */
+  /** How long the client may stop reading before the response is aborted, in ms. */
   readonly stallMs: number
 }
 
-/** Rejects with what the maker of the bytes throws; before the first byte there is still time for another answer. */
+/**
+ * Sends a stream as the response. Rejects if the source throws. If that happens before the first chunk, the caller can
+ * still send a different response.
+ */
 export async function sendStream(sink: Sink, { chunks }: ByteStream, { begin, stallMs }: StreamRules): Promise<void> {
   const bytes = chunks[Symbol.asyncIterator]()
   try {
@@ -32,7 +35,7 @@ export async function sendStream(sink: Sink, { chunks }: ByteStream, { begin, st
       if (!sink.write(next.value)) await drained(sink)
       next = await bytes.next()
     }
-    // A connection that is kept may wait for its next request as long as any other.
+    // Clear the stall timeout, so that a keep-alive connection gets the normal idle timeout.
     sink.setTimeout(0)
     sink.end()
   } catch (error) {
@@ -43,7 +46,7 @@ export async function sendStream(sink: Sink, { chunks }: ByteStream, { begin, st
   }
 }
 
-/** When there is room again, or nobody to send to. */
+/** Resolves when the sink has drained or closed. */
 function drained(sink: Writable): Promise<void> {
   return new Promise((resolve) => {
     const settle = (): void => {

@@ -1,15 +1,18 @@
-/** A body that is handed on as it comes, because it may be larger than memory. */
+/** Streams a request body that may be too large to fit in memory. */
 import type { Readable } from 'node:stream'
 import { invalidRequest, LogicalError } from '../logical/index.ts'
 
-/** 8 GiB, the most that a snapshot can hold, and what packing it may add. */
+/** The maximum snapshot size (8 GiB) plus an allowance for archive overhead. */
 export const MAX_UPLOAD_BYTES: number = 8 * 1024 ** 3 + 64 * 1024 ** 2
 
-/** @throws {LogicalError} 413 beyond `maxBytes`, 400 when the client goes away; while it is read */
+/**
+ * Yields the chunks of a request body as they arrive.
+ * @throws {LogicalError} during iteration: 413 if the body exceeds `maxBytes`, 400 if the client disconnects
+ */
 export async function* uploadOf(body: Readable, maxBytes: number): AsyncGenerator<Uint8Array> {
   let size = 0
   try {
-    // Whoever stops reading still has an answer to send on this connection.
+    // Keep the connection open if the consumer stops reading early, because the response still has to be sent.
     for await (const chunk of body.iterator({ destroyOnReturn: false })) {
       const bytes = chunk as Buffer
       size += bytes.length
@@ -18,6 +21,6 @@ export async function* uploadOf(body: Readable, maxBytes: number): AsyncGenerato
     }
   } catch (error) {
     if (error instanceof LogicalError) throw error
-    throw invalidRequest('the body was cut off: the client closed the connection')
+    throw invalidRequest('incomplete request body: the client closed the connection')
   }
 }

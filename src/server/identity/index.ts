@@ -1,17 +1,17 @@
 /**
- * Entities: who is behind the logins of one name at one auth mount (as much of them as logins and the templates of
- * policies need).
+ * Identity entities. An entity represents everyone who logs in under one name at one auth mount. Only the parts that
+ * logins and policy templates need are implemented.
  *
- * Invariant: a name, as the auth method spells it, has one entity for as long as its mount is there (S54): made by its
- * first login, stored before the token that carries it, the same ever after.
+ * Invariant: each login name (as normalized by the auth method) maps to the same entity for as long as its mount exists
+ * (S54). The entity is created on the first login and stored before the token that refers to it.
  *
- * Left out: everything else of Vault's identity engine. Entities cannot be seen, merged, disabled or given policies or
- * metadata, and there are no groups.
+ * The rest of Vault's identity engine is not implemented. Entities cannot be viewed, merged, disabled or given policies
+ * or metadata, and there are no groups.
  *
  *     alias/<accessor of the mount>/<SHA-256 of the name>   { "version": 1, "name", "entity": <id> }
  *     entity/<id>                  { "version": 2, "name", "creationTime": <unix ms>, "aliases": [{ "accessor", "name" }] }
  *
- * Version 1 of an entity has no aliases; they are looked for among all.
+ * A version 1 entity record does not list its aliases, so they are found by scanning all aliases.
  */
 import { createHash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
@@ -20,22 +20,22 @@ import type { LoginName } from '../logical/index.ts'
 import type { Storage, Write } from '../storage/index.ts'
 
 export interface EntitiesOptions {
-  /** A view of its own. */
+  /** A storage view used only for entities. */
   readonly storage: Storage
   /** Unix milliseconds. */
   readonly now: () => number
   readonly uuid: () => string
 }
 
-/** Names whose entity is kept in memory. */
+/** The maximum number of entities and login names to cache in memory. */
 const CACHED = 10_000
 const ALIAS_VERSION = 1
 const ENTITY_VERSION = 2
 
-/** An entity as policies speak of it. The same object until something of it changes. */
+/** An entity as seen by policy templates. The same object is reused until the entity changes. */
 export interface Entity {
   readonly id: string
-  /** `entity_3f9a01bc`, as Vault names those that nobody named. */
+  /** A generated name such as `entity_3f9a01bc`, in the format that Vault uses for unnamed entities. */
   readonly name: string
   readonly metadata: Readonly<Record<string, string>>
   readonly aliases: readonly EntityAlias[]
@@ -44,7 +44,7 @@ export interface Entity {
 export interface EntityAlias {
   readonly mountAccessor: string
   readonly id: string
-  /** As the auth method spells it. */
+  /** The login name, as normalized by the auth method. */
   readonly name: string
   readonly metadata: Readonly<Record<string, string>>
   readonly customMetadata: Readonly<Record<string, string>>
@@ -64,13 +64,16 @@ export class Entities {
     return this.#options.storage.count('entity/')
   }
 
-  /** The id of the name's entity, made now if it is the first login. */
+  /** Returns the entity ID for a login name, creating the entity on the first login. */
   of(name: LoginName): string | Promise<string> {
     const key = aliasKey(name)
     return this.#find(key) ?? this.#turns.run(key, () => this.#find(key) ?? this.#make(key, name))
   }
 
-  /** `undefined` for the empty id, and for one that nobody has. @throws {IdentityRecordError} when it cannot be read */
+  /**
+   * Returns the entity, or `undefined` if the ID is empty or unknown.
+   * @throws {IdentityRecordError} if the stored record cannot be read
+   */
   byId(id: string): Entity | undefined {
     if (id === '') return undefined
     const known = this.#entities.get(id)
@@ -82,7 +85,7 @@ export class Entities {
       id,
       name,
       metadata: NOTHING,
-      // An alias of a mount that is gone is none any more.
+      // Omit aliases whose mount has been removed.
       aliases: (aliases ?? this.#aliasesOf(id)).filter((alias) => this.#find(aliasKey(alias)) === id).map(showAlias),
       groups: [],
     }
@@ -90,7 +93,7 @@ export class Entities {
     return entity
   }
 
-  /** The names of a mount that is gone. Their entities stay, as the audit log speaks of them. */
+  /** Deletes the aliases of a removed mount. The entities are kept, because the audit log refers to them. */
   async forgetMount(accessor: string): Promise<void> {
     const prefix = `alias/${accessor}/`
     const keys = this.#options.storage.list(prefix).map((name) => prefix + name)
@@ -139,12 +142,15 @@ export class Entities {
   }
 }
 
-/** What lies in the store cannot be read as a name's entity. Nothing is guessed: the login fails. */
+/** Thrown when a stored entity or alias cannot be read. The login then fails. */
 export class IdentityRecordError extends Error {
   readonly code = 'identity-record'
 }
 
-/** A name may be longer than a storage key, and hold anything. */
+/**
+ * Returns the storage key of an alias. The name is hashed because it may be too long for a key and may contain any
+ * character.
+ */
 function aliasKey({ accessor, alias }: LoginName): string {
   return `alias/${accessor}/${createHash('sha256').update(alias).digest('hex')}`
 }
@@ -165,7 +171,7 @@ function showAlias(alias: LoginName): EntityAlias {
   }
 }
 
-/** In the form of a UUID; follows from mount and name, so it is the same for good without being stored. */
+/** Derives a UUID-shaped ID from the mount and name, so the ID is stable without being stored. */
 function aliasId(alias: LoginName): string {
   const hex = createHash('sha256')
     .update(`alias id ${aliasKey(alias)}`)
@@ -180,7 +186,7 @@ function decodeAlias(bytes: Uint8Array): { readonly name: string; readonly entit
   return alias
 }
 
-/** `aliases` is `undefined` in version 1. */
+/** Decodes a stored entity. `aliases` is `undefined` for a version 1 record. */
 function decodeEntity(bytes: Uint8Array): { readonly name: string; readonly aliases: LoginName[] | undefined } {
   const { version, name, aliases } = JSON.parse(Buffer.from(bytes).toString('utf8')) as {
     version: number

@@ -1,8 +1,9 @@
 /**
- * Networks (CIDR blocks) that a token or a secret-id is bound to.
+ * CIDR blocks that a token or secret ID is bound to.
  *
- * Invariant: an IPv4 address and the same address mapped into IPv6 are one address, in blocks and in sources (S51). A
- * bare address is a block of one. What cannot be read matches nothing: a restriction never opens by being odd.
+ * Invariant: an IPv4 address and its IPv4-mapped IPv6 form are treated as the same address, both in blocks and as
+ * client addresses (S51). An address without a prefix is a single-address block. An unparsable value matches nothing,
+ * so a malformed restriction never grants access.
  */
 import { isIPv4, isIPv6 } from 'node:net'
 import { invalidRequest } from './errors.ts'
@@ -15,21 +16,24 @@ interface Network {
 }
 
 const BITS = { 4: 32, 6: 128 } as const
-/** `::ffff:0:0/96`, where IPv6 holds the IPv4 addresses. */
+/** The prefix of IPv4-mapped IPv6 addresses, `::ffff:0:0/96`. */
 const MAPPED_HIGH = 0xffffn
 
-/** Whether a source address lies in one of the blocks. An empty list allows nobody: ask before whether there is a rule. */
+/**
+ * Returns true if the address is in one of the blocks. An empty list matches nothing, so callers must first check
+ * whether there is a restriction.
+ */
 export function cidrsAllow(cidrs: readonly string[], address: string): boolean {
-  // A link-local peer carries its interface: `fe80::1%eth0`.
+  // Strip the interface suffix of a link-local address, as in `fe80::1%eth0`.
   const source = parseNetwork(address.replace(/%.*$/, ''))
   return source !== undefined && source.prefix === BITS[source.family] && isWithinAny(source, cidrs)
 }
 
 /**
- * Checked, in canonical spelling: host bits cleared, IPv6 in its short form, mapped IPv4 as IPv4. A bare address stays
- * bare, so that a block reads back as it was written.
+ * Validates CIDR blocks and returns them in canonical form: host bits cleared, IPv6 shortened, and mapped IPv4 as plain
+ * IPv4. No prefix is added to a bare address, so it reads back as it was written.
  *
- * @throws {LogicalError} 400 when one of them is no block
+ * @throws {LogicalError} 400 if a value is not a valid CIDR block
  */
 export function parseCidrs(texts: readonly string[]): readonly string[] {
   return texts.map((text) => {
@@ -40,7 +44,7 @@ export function parseCidrs(texts: readonly string[]): readonly string[] {
   })
 }
 
-/** Whether every inner block lies whole in one of the outer blocks. */
+/** Returns true if every inner block is fully contained in one of the outer blocks. */
 export function cidrsWithin(inner: readonly string[], outer: readonly string[]): boolean {
   return inner.every((text) => {
     const network = parseNetwork(text)
@@ -85,7 +89,7 @@ function readIPv4(text: string): bigint {
   return text.split('.').reduce((address, part) => (address << 8n) | BigInt(part), 0n)
 }
 
-/** `text` is known to be an address. */
+/** Parses an IPv6 address that has already been validated. */
 function readIPv6(text: string): bigint {
   const dotted = /[^:]*\.[^:]*$/.exec(text)?.[0]
   const low = dotted === undefined ? undefined : readIPv4(dotted)

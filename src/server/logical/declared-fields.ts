@@ -1,16 +1,16 @@
 /**
- * What requests to a path may bring, as data beside the path's handlers. Told by help and by the OpenAPI document, and
- * held against every request: a name that is not declared is answered with a warning (`parameter-warnings.ts`).
+ * Declarations of the request fields that a path accepts. They are shown in path help and the OpenAPI document. Every
+ * request is checked against them, and an undeclared field produces a warning (`parameter-warnings.ts`).
  */
 
-/** As `fields.ts` reads them. `duration`: seconds, or a text like `1h30m`. */
+/** The field types that `fields.ts` can read. A `duration` is a number of seconds or a string such as `1h30m`. */
 export type FieldType = 'string' | 'int' | 'number' | 'bool' | 'duration' | 'list' | 'int-list' | 'map'
 
 export interface Field {
   readonly type: FieldType
-  /** One sentence. */
+  /** A one-sentence description of the field. */
   readonly about: string
-  /** Where it is read: `both` is body and query. Default: in the bodies of writes. */
+  /** Where the field is read from. `both` means body and query. Default: the body of write requests. */
   readonly in?: 'path' | 'query' | 'both'
   readonly deprecated?: true
 }
@@ -18,16 +18,18 @@ export interface Field {
 export type Fields = Readonly<Record<string, Field>>
 
 export interface Description {
-  /** What the path is for: one sentence. */
+  /** A one-sentence description of the path. */
   readonly about?: string
-  /** By name, those captured from the path among them. Left out: nothing is known of them, and nothing is warned of. */
+  /**
+   * The accepted fields by name, including those captured from the path. If omitted, unknown fields produce no warning.
+   */
   readonly fields?: Fields
-  /** What is sent is the client's own: any names. */
+  /** True if the body is arbitrary user data, so any field name is accepted. */
   readonly arbitrary?: true
 }
 
-/** Of lists and scans that come in pages. */
+/** The pagination fields of list and scan requests. */
 export const PAGE_FIELDS: Fields = {
-  after: { type: 'string', in: 'query', about: 'The name behind which the page begins.' },
-  limit: { type: 'int', in: 'query', about: 'The most names that one page holds; 0 sets no limit.' },
+  after: { type: 'string', in: 'query', about: 'Return only the names that come after this one.' },
+  limit: { type: 'int', in: 'query', about: 'The maximum number of names to return, or 0 for no limit.' },
 }

@@ -1,33 +1,33 @@
 /**
- * How long something takes, as a summary: how often and how long in all since the start, and what it was like lately.
+ * Latency statistics: the total count and sum since startup, and a summary of a recent window.
  *
- * Noting one costs the same however many there were and makes no object: lately is a window of two halves, and the times
- * in each are counted in buckets that grow by a twentieth, so that a quantile is right to 2.5 %.
+ * Recording a duration takes constant time and allocates nothing. The recent window consists of two halves, each with a
+ * histogram whose buckets grow by 5%, so quantiles are accurate to 2.5%.
  */
 
-/** In ms, but for counts. */
+/** Latency statistics. All values except counts are in ms. */
 export interface DurationSummary {
   readonly count: number
   readonly sum: number
   readonly lately: {
-    /** How long that is, at least 1. */
+    /** The length of the recent window. At least 1. */
     readonly over: number
     readonly count: number
     readonly sum: number
-    /** 0 where there is none, as the next three. */
+    /** The shortest duration. This and the next three fields are 0 if the window is empty. */
     readonly least: number
     readonly most: number
     readonly mean: number
     readonly deviation: number
-    /** How long most took: `quantile(0.99)`. NaN where there is none. */
+    /** Returns a quantile, such as `quantile(0.99)`, or NaN if the window is empty. */
     quantile(share: number): number
   }
 }
 
-/** Half of what is lately, in ms. */
+/** Half the length of the recent window, in ms. */
 export const HALF_MS = 10_000
 const GROWTH = Math.log(1.05)
-/** Shorter ones count as long as this, in ms. */
+/** The histogram's lower bound, in ms. Shorter durations go into the first bucket. */
 const SHORTEST = 0.001
 const BUCKETS = Math.ceil(Math.log(1e9) / GROWTH)
 
@@ -57,7 +57,10 @@ export class Durations {
   #now = new Half()
   #before = new Half()
 
-  /** Something took `ms` and ended at `at`: both of one clock that never goes back, in ms. */
+  /**
+   * Records an operation that took `ms` and finished at `at`. Both are in ms and must come from the same monotonic
+   * clock.
+   */
   note(ms: number, at: number): void {
     this.#turn(at)
     const half = this.#now
@@ -111,7 +114,7 @@ export class Durations {
   }
 }
 
-/** The middle of the bucket in which the `rank`th lies. */
+/** Returns the midpoint of the bucket that contains the sample with the given rank. */
 function quantileOf(buckets: Uint32Array, rank: number): number {
   let seen = 0
   const found = buckets.findIndex((count) => {

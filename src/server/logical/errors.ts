@@ -1,9 +1,9 @@
 /**
- * The errors an engine, an auth method or the pipeline may answer with, and their status.
+ * The errors that an engine, an auth method or the request pipeline can return, with their HTTP status.
  *
- * Vault has two channels with different text: a *response* error is shown bare, an error *value* is wrapped as
- * `1 error occurred:\n\t* text\n\n`. `channel` says which. The text is for clients and goes to the audit log in clear:
- * never put a submitted value in it (S10).
+ * Vault formats errors in two ways: a *response* error is shown as is, and an error *value* is wrapped as `1 error
+ * occurred:\n\t* text\n\n`. `channel` selects the format. Messages are sent to clients and written to the audit log in
+ * plaintext, so they must never contain a submitted value (S10).
  */
 const STATUS = {
   'invalid-request': 400,
@@ -19,11 +19,11 @@ const STATUS = {
 
 export type LogicalErrorCode = keyof typeof STATUS
 
-/** For whoever runs the server; the client is never told. */
+/** Why a login failed. Reported to the server's operator, never to the client. */
 export interface LoginFlaw {
-  /** A role that there is. */
+  /** The name of an existing role. */
   readonly role: string
-  /** Of its secret-id. `unknown`: never issued, destroyed, or its uses are spent. */
+  /** What was wrong with the secret ID. `unknown` means never issued, destroyed or out of uses. */
   readonly secretId: 'expired' | 'unknown'
 }
 
@@ -48,28 +48,34 @@ export class LogicalError extends Error {
     return STATUS[this.code]
   }
 
-  /** The text as clients see it. */
+  /** The message as sent to clients. */
   get clientText(): string {
     return this.channel === 'bare' ? this.message : wrapped(this.message)
   }
 }
 
-/** Go's multierror of one: `1 error occurred:\n\t* x\n\n`. */
+/** Formats a message like a Go multierror with one error: `1 error occurred:\n\t* x\n\n`. */
 export function wrapped(text: string): string {
   return `1 error occurred:\n\t* ${text}\n\n`
 }
 
-/** 400 with bare text: what an engine returns for a request it understands and refuses. */
+/** Creates a 400 error with an unwrapped message, for a request that an engine understands but rejects. */
 export function invalidRequest(text: string, options?: { readonly cause?: unknown }): LogicalError {
   return new LogicalError('invalid-request', text, 'bare', options)
 }
-/** What is asked of a KV mount while its secrets get versions; the text is Vault's, which clients look for to ask again. */
+/**
+ * Creates the error for requests to a KV mount that is being upgraded to version 2. The message is Vault's, because
+ * clients match on it to retry.
+ */
 export function upgrading(): LogicalError {
   return invalidRequest(
     'Upgrading from non-versioned to versioned data. This backend will be unavailable for a brief period and will resume service shortly.',
   )
 }
-/** As `invalidRequest`, of a login whose credentials are wrong: it counts towards the user's lockout. */
+/**
+ * Creates a 400 error for a login with wrong credentials. Unlike `invalidRequest`, it counts towards the user's
+ * lockout.
+ */
 export function invalidCredentials(text: string, flaw?: LoginFlaw): LogicalError {
   return new LogicalError('invalid-credentials', text, 'bare', { flaw })
 }
@@ -82,11 +88,14 @@ export function unsupportedPath(): LogicalError {
 export function unsupportedOperation(): LogicalError {
   return new LogicalError('unsupported-operation', 'unsupported operation', 'wrapped')
 }
-/** One answer for a wrapping token that is unknown, expired, used, or none at all (S29). */
+/**
+ * Creates the single error used for a wrapping token that is unknown, expired, already used or not a wrapping token
+ * (S29).
+ */
 export function badWrappingToken(): LogicalError {
   return invalidRequest('wrapping token is not valid or does not exist')
 }
-/** 500 with wrapped text: an error value that Vault does not classify (`role "x" does not exist`). */
+/** Creates a 500 error with a wrapped message, for errors that Vault does not classify (`role "x" does not exist`). */
 export function internalError(text: string): LogicalError {
   return new LogicalError('internal', text, 'wrapped')
 }

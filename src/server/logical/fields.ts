@@ -1,8 +1,9 @@
 /**
- * Request fields as the types an endpoint wants, converted as Vault converts them.
+ * Reads request fields as the types that an endpoint expects, using Vault's conversion rules.
  *
- * Invariant: a value of another type is a 400 that names the field and the wanted type, never the value (S10). Absent
- * and `null` are `undefined`, so an endpoint can tell "not given" from "given as empty".
+ * Invariant: a value of the wrong type causes a 400 error that includes the field name and expected type, but never the
+ * value (S10). A missing or `null` field is returned as `undefined`, so an endpoint can distinguish "not set" from "set
+ * to empty".
  */
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
 import { invalidRequest, type LogicalError } from './errors.ts'
@@ -13,13 +14,16 @@ export function isGiven(data: JsonObject, name: string): boolean {
   return data[name] !== undefined && data[name] !== null
 }
 
-/** A string; a number or boolean as its text. */
+/** Reads a string field. Numbers and booleans are converted to strings. */
 export function stringField(data: JsonObject, name: string): string | undefined {
   const value = fieldOf(data, name)
   return value === undefined ? undefined : (scalarText(value) ?? refuse(name, 'expected a string'))
 }
 
-/** A boolean, 0 or 1, or a text that Go takes for one; an empty text is false, as in Vault. */
+/**
+ * Reads a boolean field. Also accepts 0, 1 and the strings that Go parses as booleans. An empty string is false, as in
+ * Vault.
+ */
 export function boolField(data: JsonObject, name: string): boolean | undefined {
   const value = fieldOf(data, name)
   if (value === undefined) return undefined
@@ -27,14 +31,14 @@ export function boolField(data: JsonObject, name: string): boolean | undefined {
   return parseBoolean(scalarText(value) ?? '') ?? refuse(name, 'expected a boolean')
 }
 
-/** A whole number, or its decimal text; an empty text is 0, as in Vault (`?version=`). */
+/** Reads an integer field, given as a number or a decimal string. An empty string (`?version=`) is 0, as in Vault. */
 export function intField(data: JsonObject, name: string): number | undefined {
   const value = fieldOf(data, name)
   if (value === undefined || value === '') return value === '' ? 0 : undefined
   return wholeNumber(value) ?? refuse(name, 'expected an integer')
 }
 
-/** A number with or without a fraction, or its decimal text. */
+/** Reads an integer or fractional field, given as a number or a decimal string. */
 export function numberField(data: JsonObject, name: string): number | undefined {
   const value = fieldOf(data, name)
   if (value === undefined) return undefined
@@ -43,23 +47,29 @@ export function numberField(data: JsonObject, name: string): number | undefined 
   return Number.isFinite(number) ? number : refuse(name, 'expected a number')
 }
 
-/** Whole seconds, not negative: a number, its text, or a duration like `1h30m` or `7d`. An empty text is 0. */
+/**
+ * Reads a non-negative duration as whole seconds. Accepts a number, a numeric string or a string such as `1h30m` or
+ * `7d`. An empty string is 0.
+ */
 export function durationField(data: JsonObject, name: string): number | undefined {
   const seconds = signedDurationField(data, name)
-  return seconds !== undefined && seconds < 0 ? refuse(name, 'expected a duration that is not negative') : seconds
+  return seconds !== undefined && seconds < 0 ? refuse(name, 'expected a non-negative duration') : seconds
 }
 
-/** As `durationField`, for endpoints with a text of their own for negative values. */
+/** Like `durationField`, but allows negative values, for endpoints that reject them with their own message. */
 export function signedDurationField(data: JsonObject, name: string): number | undefined {
   const value = fieldOf(data, name)
   if (value === undefined || value === '') return value === '' ? 0 : undefined
   const text = scalarText(value)
   const seconds = text === undefined || typeof value === 'boolean' ? undefined : signedSeconds(text)
-  // A bare number with a fraction is refused too: it is more likely a mistake than a wish.
+  // A fractional number without a unit is also rejected, because it is probably a mistake.
   return seconds === undefined ? refuse(name, 'expected a duration') : Math.trunc(seconds) + 0
 }
 
-/** An empty list is an empty object, as in Vault: PHP writes one for the other. */
+/**
+ * Reads an object field. As in Vault, an empty list counts as an empty object, because PHP serializes empty objects
+ * that way.
+ */
 export function objectField(data: JsonObject, name: string): JsonObject | undefined {
   const value = fieldOf(data, name)
   if (value === undefined) return undefined
@@ -67,7 +77,10 @@ export function objectField(data: JsonObject, name: string): JsonObject | undefi
   return isObject(value) ? value : refuse(name, 'expected an object')
 }
 
-/** A list, its elements as text; or one text, split at commas. Blanks around elements go; an empty text is an empty list. */
+/**
+ * Reads a list of strings, given as a list or a comma-separated string. Elements are trimmed, and an empty string is an
+ * empty list.
+ */
 export function stringListField(data: JsonObject, name: string): string[] | undefined {
   const value = fieldOf(data, name)
   if (value === undefined) return undefined
@@ -78,7 +91,10 @@ export function stringListField(data: JsonObject, name: string): string[] | unde
   return text === '' ? [] : text.split(',').map((element) => element.trim())
 }
 
-/** An object of strings, or a list of `key=value`. Without a prototype: any key is ordinary data (S55). */
+/**
+ * Reads a string map, given as an object or a list of `key=value` strings. The result has no prototype, so any key is
+ * safe (S55).
+ */
 export function stringMapField(data: JsonObject, name: string): Record<string, string> | undefined {
   const value = fieldOf(data, name)
   if (value === undefined) return undefined
@@ -125,7 +141,7 @@ function wholeNumber(value: PlainValue): number | undefined {
   const text = typeof value === 'boolean' ? undefined : scalarText(value)
   if (text === undefined || !/^[+-]?\d+$/.test(text)) return undefined
   const number = Number(text)
-  // `-0` would travel on and print as `-0`.
+  // Adding 0 turns `-0` into 0, so that it is never printed as `-0`.
   return Number.isSafeInteger(number) ? number + 0 : undefined
 }
 

@@ -1,19 +1,25 @@
 /**
- * The contract between the request pipeline and everything it can route to: engines, auth methods, the system backend.
- * (OpenBao's word: logical request, logical backend.)
+ * The contract between the request pipeline and the backends that it routes to: engines, auth methods and the system
+ * backend. The term "logical" comes from OpenBao.
  *
- * Invariant: a backend decides nothing about who may ask. By the time `handle` is called the pipeline has checked the
- * token, the policy and the audit device; a backend cannot be reached around them. It sees paths relative to its mount.
+ * Invariant: backends make no access decisions. Before `handle` is called, the pipeline has checked the token, the
+ * policy and the audit device, and these checks cannot be bypassed. A backend sees paths relative to its mount.
  */
 import type { JsonObject, JsonValue } from '../../base/json/json.ts'
 import type { Description } from './declared-fields.ts'
 
-/** What the caller wants, in Vault's words. `create` is an update of something that the existence check says is absent. `scan` is OpenBao's: a list of the whole tree. */
+/**
+ * The requested operation, in Vault's terms. `create` is an update of something that does not exist yet, according to
+ * the existence check. `scan` is OpenBao's recursive list.
+ */
 export type Operation = 'create' | 'read' | 'update' | 'patch' | 'delete' | 'list' | 'scan'
 
-/** A token as the pipeline and the token endpoints know it. Never holds the token itself. Times are unix milliseconds, durations seconds. */
+/**
+ * A token's properties, as used by the pipeline and the token endpoints. Never contains the token itself. Times are in
+ * Unix milliseconds and durations in seconds.
+ */
 export interface TokenEntry {
-  /** `h` + salted HMAC of the token: its storage key. Empty for a batch token, which is not stored. */
+  /** The storage key: `h` followed by a salted HMAC of the token. Empty for batch tokens, which are not stored. */
   readonly id: string
   readonly type: 'service' | 'batch'
   /** 24 base62 characters. Empty for a batch token. */
@@ -23,14 +29,14 @@ export interface TokenEntry {
   readonly orphan: boolean
   /** Sorted, lower case, without duplicates. `['root']` for a root token. */
   readonly policies: readonly string[]
-  /** The request path that made it: `auth/approle/login`, `auth/token/create`, `auth/token/root`. */
+  /** The request path that created the token: `auth/approle/login`, `auth/token/create`, `auth/token/root`. */
   readonly path: string
   readonly meta: Readonly<Record<string, string>> | null
   readonly displayName: string
   /** Uses left; 0 is unlimited. */
   readonly numUses: number
   readonly creationTime: number
-  /** As given at creation; 0 for a token that does not expire. */
+  /** The TTL at creation, or 0 for a token that does not expire. */
   readonly creationTtl: number
   /** `null` for a token that does not expire. */
   readonly expireTime: number | null
@@ -41,13 +47,19 @@ export interface TokenEntry {
   readonly boundCidrs: readonly string[]
   readonly entityId: string
   readonly noDefaultPolicy: boolean
-  /** Token role, when made through one. */
+  /** The token role that the token was created with, if any. */
   readonly role: string
 }
 
-/** What a login handler grants. The pipeline turns it into a token: `auth` blocks never come from a handler (S19). */
+/**
+ * The result of a successful login. The pipeline creates the token from it, so login handlers never return `auth`
+ * blocks themselves (S19).
+ */
 export interface AuthGrant {
-  /** Follows the mount's path in the token's display name: `bob` of `userpass-bob`. Empty: the path alone. */
+  /**
+   * The suffix after the mount path in the token's display name, such as `bob` in `userpass-bob`. If empty, only the
+   * mount path is used.
+   */
   readonly displayName: string
   readonly policies: readonly string[]
   readonly metadata: Readonly<Record<string, string>>
@@ -63,15 +75,15 @@ export interface AuthGrant {
   readonly noDefaultPolicy: boolean
 }
 
-/** The `auth` block of an answer. */
+/** The `auth` block of a response. */
 export interface AuthBlock {
-  /** The token, in clear. Empty where the endpoint must not show it (renew by accessor). */
+  /** The token, in plaintext. Empty if the endpoint must not reveal it (renewal by accessor). */
   readonly clientToken: string
   readonly accessor: string
-  /** For the audit log alone, as in Vault. */
+  /** Used only in the audit log, as in Vault. */
   readonly displayName: string
   readonly policies: readonly string[]
-  /** For the audit log alone. */
+  /** Used only in the audit log. */
   readonly noDefaultPolicy: boolean
   readonly metadata: Readonly<Record<string, string>> | null
   readonly leaseDuration: number
@@ -82,77 +94,90 @@ export interface AuthBlock {
   readonly numUses: number
 }
 
-/** What a caller gets in place of an answer that was wrapped. */
+/** The `wrap_info` that a caller receives instead of a wrapped response. */
 export interface WrapInfo {
-  /** The wrapping token, in clear. */
+  /** The wrapping token, in plaintext. */
   readonly token: string
   readonly accessor: string
   /** Seconds. */
   readonly ttl: number
   /** Unix milliseconds. */
   readonly creationTime: number
-  /** The path of the request whose answer was wrapped. */
+  /** The path of the request whose response was wrapped. */
   readonly creationPath: string
-  /** Of the token or secret-id inside; empty when there is none. */
+  /** The accessor of the wrapped token or secret ID. Empty if the response contains neither. */
   readonly wrappedAccessor: string
 }
 
 export interface LogicalRequest {
-  /** The uuid that the answer and the audit log carry. */
+  /** The request's UUID, included in the response and the audit log. */
   readonly id: string
   readonly operation: Operation
-  /** With trailing slash: `secret/`, `auth/approle/`. */
+  /** The mount path, with a trailing slash: `secret/`, `auth/approle/`. */
   readonly mountPoint: string
-  /** Below the mount, decoded, without a leading slash. The path of a list or scan is empty or ends in `/`. */
+  /**
+   * The decoded path relative to the mount, without a leading slash. For a list or scan, it is empty or ends in `/`.
+   */
   readonly path: string
-  /** Body fields, or the query of a read. Numbers of a query are text. */
+  /** The body fields, or the query parameters of a read. Numbers in a query are strings. */
   readonly data: JsonObject
   /** `undefined` on unauthenticated paths. */
   readonly caller: TokenEntry | undefined
-  /** The client's token, for the few endpoints about "self". On an unauthenticated path nobody has looked at it. */
+  /** The client's token, for the `-self` endpoints. It has not been validated on unauthenticated paths. */
   readonly clientToken: string
-  /** Root, or a rule with `sudo` on this path. */
+  /** True if the caller is root or has the `sudo` capability on this path. */
   readonly sudo: boolean
   /** The peer's address, without port. */
   readonly remoteAddress: string
-  /** Seconds; 0 or absent: the answer goes out as it is. */
+  /** The response-wrapping TTL, in seconds. If 0 or omitted, the response is not wrapped. */
   readonly wrapTtl?: number
-  /** The body as it comes, of the few paths that take bytes and no document. Not in the audit log. */
+  /** The streamed body, for the few paths that accept binary data instead of JSON. Not written to the audit log. */
   readonly upload?: AsyncIterable<Uint8Array>
 }
 
-/** An answer of bytes, made while it goes out. Nothing is held for it before the first of them is asked for. */
+/**
+ * A binary response that is generated while it is sent. It acquires no resources until the first chunk is requested.
+ */
 export interface ByteStream {
   readonly contentType: string
   readonly chunks: AsyncIterable<Uint8Array>
 }
 
 export type LogicalResponse =
-  /** Nothing to say: 404 with `{"errors":[]}` for read and list; 204 otherwise (200 when there are warnings). */
+  /**
+   * No data. Read and list respond with 404 and `{"errors":[]}`. Other operations respond with 204, or 200 if there are
+   * warnings.
+   */
   | { readonly kind: 'none'; readonly warnings?: readonly string[] }
   | {
       readonly kind: 'data'
       readonly data: JsonObject
-      /** `lease_duration` of an answer without a lease, in seconds; the mount's default lease TTL; 0 when left out. */
+      /**
+       * The `lease_duration` to report for a response without a lease: seconds, or `default` for the mount's default
+       * lease TTL. 0 if omitted.
+       */
       readonly leaseDuration?: number | 'default'
       readonly warnings?: readonly string[]
     }
-  /** 200 with the data alone, without an envelope, where Vault answers so. */
+  /** 200 with just the data, for endpoints where Vault omits the response envelope. */
   | { readonly kind: 'document'; readonly data: JsonObject; readonly warnings?: never }
-  /** 404 with a full envelope: a deleted KV version. */
+  /** 404 with a full response envelope, used for a deleted KV version. */
   | { readonly kind: 'gone'; readonly data: JsonObject | null; readonly warnings?: readonly string[] }
-  /** `keys` sorted by the backend; empty gives 404. `more` is added beside `keys` (`key_info`). */
+  /**
+   * A list. The backend sorts `keys`, and an empty list results in 404. The fields in `more`, such as `key_info`, are
+   * added next to `keys`.
+   */
   | {
       readonly kind: 'list'
       readonly keys: readonly string[]
       readonly more?: JsonObject
       readonly warnings?: readonly string[]
     }
-  /** A login succeeded: the pipeline makes the token. */
+  /** A successful login. The pipeline creates the token. */
   | { readonly kind: 'grant'; readonly grant: AuthGrant; readonly warnings?: readonly string[] }
-  /** A token endpoint made or renewed a token itself. */
+  /** A token that a token endpoint created or renewed itself. */
   | { readonly kind: 'auth'; readonly auth: AuthBlock; readonly warnings?: readonly string[] }
-  /** An answer that was made and kept earlier. Goes out as it is. */
+  /** A previously built and stored response, sent unchanged. */
   | {
       readonly kind: 'raw'
       readonly status: number
@@ -161,56 +186,63 @@ export type LogicalResponse =
       readonly contentType?: string
       readonly warnings?: readonly string[]
     }
-  /** 200 with bytes; not in the audit log. */
+  /** 200 with a binary body, which is not written to the audit log. */
   | { readonly kind: 'stream'; readonly stream: ByteStream; readonly warnings?: never }
-  /** The answer lies with a wrapping token. */
+  /** A wrapped response, which is retrieved with the wrapping token. */
   | { readonly kind: 'wrapped'; readonly info: WrapInfo; readonly warnings?: readonly string[] }
-  /** 202 with warnings: work was started. */
+  /** 202 with warnings, for work that has been started but not finished. */
   | { readonly kind: 'accepted'; readonly warnings: readonly string[] }
 
-/** In whose name a login comes: what failures are counted by, and who has one entity. */
+/** Identifies who is logging in. Failed logins are counted per login name, and each login name has one entity. */
 export interface LoginName {
-  /** Of the auth mount. */
+  /** The accessor of the auth mount. */
   readonly accessor: string
-  /** As `Backend.aliasOf` says it. */
+  /** The name returned by `Backend.aliasOf`. */
   readonly alias: string
 }
 
 export interface Backend {
   /** `kv`, `approle`, `token`, `system`, ... */
   readonly type: string
-  /** What it is for, in a sentence or two: the prose of its help. */
+  /** One or two sentences that describe the backend in its help. */
   readonly about?: string
-  /** Paths below the mount that need no token. */
+  /** Returns true if the path (relative to the mount) needs no token. */
   isUnauthenticated(path: string): boolean
-  /** Paths below the mount that need `sudo` as well. */
+  /** Returns true if the path (relative to the mount) also requires `sudo`. */
   needsSudo(path: string): boolean
-  /** For paths with an existence check, whether the object exists; `undefined` where there is no check (always update). */
+  /**
+   * Returns whether the path's target exists, or `undefined` if the path has no existence check (writes are then always
+   * updates).
+   */
   exists(path: string, caller?: TokenEntry): boolean | undefined
   /**
-   * Auth methods whose logins are counted: in whose name this path and body log in, in one spelling however it was
-   * written. `undefined` for all else.
+   * Returns the normalized name that this path and body log in as, or `undefined` if the request is not a login.
+   * Implemented by auth methods that count failed logins.
    */
   aliasOf?(path: string, data: JsonObject): string | undefined
-  /** @throws {LogicalError} for everything a client can cause. Any other error is a bug and becomes a bare 500. */
+  /**
+   * Handles a request.
+   * @throws {LogicalError} for any error that a client can cause. Any other error is a bug and becomes a generic 500.
+   */
   readonly handle: Handle
   /**
-   * Before another version of the engine takes over what this one stored: from now on every request is refused. Resolves
-   * when all that was under way is stored. @throws {LogicalError} when what is stored cannot be taken over
+   * Prepares for another version of the engine to take over the stored data. All later requests are rejected. Resolves
+   * once all pending writes are stored.
+   * @throws {LogicalError} if the stored data cannot be migrated
    */
   retire?(): Promise<void>
-  /** Resolves when all that an earlier version of the engine stored has been taken over. */
+  /** Resolves once all data stored by an earlier version of the engine has been migrated. */
   takeOver?(): Promise<void>
 }
 
 export interface Handle {
   (request: LogicalRequest): LogicalResponse | Promise<LogicalResponse>
-  /** What it answers, for help and for the OpenAPI document. Without it there is neither. */
+  /** The handler's routes, for path help and the OpenAPI document. If omitted, the backend has neither. */
   readonly routes?: readonly PathShape[]
 }
 
 export interface PathShape extends Description {
-  /** Of the whole path below the mount. */
+  /** Matches the whole path, relative to the mount. */
   readonly pattern: RegExp
   readonly operations: Readonly<Partial<Record<Operation, unknown>>>
 }

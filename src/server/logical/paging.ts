@@ -1,18 +1,21 @@
-/** `after` and `limit` of a list or scan, as OpenBao has them. */
+/** The `after` and `limit` pagination fields of list and scan requests, as in OpenBao. */
 import type { JsonObject } from '../../base/json/json.ts'
 import { intField, stringField } from './fields.ts'
 
-/** `limit` 0 sets no bound; so do negative ones, and `max`, which stands for as many as a policy allows. */
+/**
+ * Reads `after` and `limit`. A limit of 0, a negative number or `max` (as many as the policy allows) is returned as 0,
+ * meaning no limit.
+ */
 export function pageFields(data: JsonObject): { readonly after: string; readonly limit: number } {
   const limit = data['limit'] === 'max' ? 0 : (intField(data, 'limit') ?? 0)
   return { after: stringField(data, 'after') ?? '', limit: Math.max(0, limit) }
 }
 
 /**
- * The fields of a list whose policy sets a bound (`pagination_limit`): no request gets more than that (S31). Who does not
- * say how much, or says 0, nothing or `max`, gets as much as allowed; who asks for more is refused, as in OpenBao.
+ * Applies a policy's `pagination_limit` to the fields of a list request (S31). If `limit` is missing, empty, 0 or
+ * `max`, it is set to the policy's limit. A higher limit is rejected, as in OpenBao.
  *
- * @returns `undefined` for a refusal
+ * @returns `undefined` if the request must be rejected
  */
 export function boundedPageFields(data: JsonObject | undefined, bound: number): JsonObject | undefined {
   const fields = Object.assign(Object.create(null) as JsonObject, data)

@@ -1,8 +1,8 @@
 /**
- * What Vault says of parameters that an endpoint did not use, and of those that the path has set.
+ * Vault's warnings about parameters that an endpoint ignored or replaced with values from the path.
  *
- * Invariant: warnings hold names, never values: they stand in the audit log in clear. An answer without a body stays one:
- * no client sees 200 where it expects 204, or 404 with an envelope where it expects one without.
+ * Invariant: warnings contain names but never values, because they are written to the audit log in plaintext. They are
+ * never added to a response without a body, so a 204 does not become a 200 and a plain 404 does not gain an envelope.
  */
 import { type Description, PAGE_FIELDS } from './declared-fields.ts'
 import type { LogicalRequest, LogicalResponse } from './logical.ts'
@@ -10,21 +10,24 @@ import { isGiven } from './fields.ts'
 
 const NOTHING: readonly string[] = []
 
-/** `undefined` where nothing is to be warned of. */
+/** Returns the declared field names, or `undefined` if the path accepts any name without a warning. */
 export function declaredNames({ fields, arbitrary }: Description): ReadonlySet<string> | undefined {
   return fields === undefined || arbitrary === true ? undefined : new Set(Object.keys(fields))
 }
 
-/** `captured` are the groups of the path's pattern; those that took no part are `undefined`. */
+/**
+ * Returns the warnings for a request. `captured` contains the named groups of the path pattern, with `undefined` for
+ * groups that did not match.
+ */
 export function parameterWarnings(
   { data, operation }: Pick<LogicalRequest, 'data' | 'operation'>,
   declared: ReadonlySet<string>,
   captured: Readonly<Record<string, string | undefined>>,
 ): readonly string[] {
   const names = Object.keys(data)
-  // Most requests: nothing to sort, nothing to make.
+  // Fast path: most requests have no fields.
   if (names.length === 0) return NOTHING
-  // The pipeline itself reads and sets the page of a list (`pagination_limit`).
+  // The pipeline itself reads and sets the pagination fields of a list (`pagination_limit`).
   const isPage = (name: string): boolean =>
     (operation === 'list' || operation === 'scan') && Object.hasOwn(PAGE_FIELDS, name)
   const ignored = names.filter((name) => !declared.has(name) && !isPage(name))
@@ -38,12 +41,12 @@ export function parameterWarnings(
   ]
 }
 
-/** The answer with these warnings behind its own, where an answer of its kind has a place for them. */
+/** Appends warnings to a response, if that kind of response can include warnings. */
 export function warned(
   response: LogicalResponse | Promise<LogicalResponse>,
   warnings: readonly string[],
 ): LogicalResponse | Promise<LogicalResponse> {
-  // Most answers: none to add, nothing to wait for.
+  // Fast path: with no warnings to add, there is no need to wait for the response.
   if (warnings.length === 0) return response
   return response instanceof Promise
     ? response.then((answer) => withWarnings(answer, warnings))

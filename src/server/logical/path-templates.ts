@@ -1,11 +1,14 @@
 /**
- * A route's pattern as people write paths: `mounts\/(?<path>.+?)\/tune` is `mounts/{path}/tune`.
+ * Converts a route pattern into readable path templates: `mounts\/(?<path>.+?)\/tune` becomes `mounts/{path}/tune`.
  *
- * Of regular expressions it knows what the tables of routes use: literals, named groups, groups of alternatives, and `?`
- * behind a group or a closing slash. A test holds that every table keeps to that.
+ * Only the regex syntax that the route tables use is supported: literals, named groups, groups of alternatives, and `?`
+ * after a group or a trailing slash. A test checks that every route table stays within this subset.
  */
 
-/** One template for each way through optional parts and alternatives. @throws {SyntaxError} for anything else */
+/**
+ * Returns one template for each combination of optional parts and alternatives.
+ * @throws {SyntaxError} if the pattern uses unsupported syntax
+ */
 export function pathTemplates(pattern: RegExp): string[] {
   const reader = new PatternReader(pattern.source)
   const templates = reader.alternatives()
@@ -36,7 +39,7 @@ class PatternReader {
     while (this.#at < this.#source.length && !/[|)]/.test(this.#source.charAt(this.#at))) {
       const atom = this.#atom()
       const optional = this.#accept('?')
-      // With or without its closing slash, a path is the same one to people.
+      // An optional trailing slash does not produce a separate template.
       const ways = optional ? (atom.length === 1 && atom[0] === '/' ? [''] : ['', ...atom]) : atom
       templates = templates.flatMap((before) => ways.map((way) => before + way))
     }
@@ -58,7 +61,7 @@ class PatternReader {
     return /[\w/-]/.test(literal) ? [literal] : this.#fail()
   }
 
-  /** What a named group takes does not matter, only where it ends. */
+  /** Reads a named group and returns `{name}`. The group's contents are skipped. */
   #named(): string {
     const end = this.#source.indexOf('>', this.#at)
     const name = this.#source.slice(this.#at, end)
@@ -89,6 +92,8 @@ class PatternReader {
   }
 
   #fail(): never {
-    throw new SyntaxError(`the pattern ${this.#source} has at ${this.#at} what no path template can say`)
+    throw new SyntaxError(
+      `cannot convert pattern ${this.#source} to a path template: unsupported syntax at offset ${this.#at}`,
+    )
   }
 }

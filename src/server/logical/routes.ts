@@ -1,13 +1,13 @@
 /**
- * A backend's paths as one table: pattern, operations, handler. The first pattern that matches decides; a known path
- * with another operation is 405, an unknown path 404.
+ * Routes a backend's requests through a table of patterns, operations and handlers. The first matching pattern wins. An
+ * unsupported operation on a known path is 405, and an unknown path is 404.
  */
 import type { Description } from './declared-fields.ts'
 import { unsupportedOperation, unsupportedPath } from './errors.ts'
 import type { Handle, LogicalRequest, LogicalResponse, Operation } from './logical.ts'
 import { declaredNames, parameterWarnings, warned } from './parameter-warnings.ts'
 
-/** Named groups of the pattern. Vault: they beat body fields of the same name. */
+/** The named groups of the route pattern. As in Vault, they override body fields with the same name. */
 export type PathParameters = Readonly<Record<string, string>>
 
 export type Handler = (
@@ -21,10 +21,10 @@ export interface Route extends Description {
   readonly operations: Readonly<Partial<Record<Operation, Handler>>>
 }
 
-/** The name of a role, user or key in a URL: no slash, may not end in `-` or `.`. */
+/** The pattern for a role, user or key name in a URL. A name cannot contain a slash or end in `-` or `.`. */
 export const NAME: string = String.raw`\w(?:(?:[\w.-]+)?\w)?`
 
-/** The root and the folders of an engine hold secrets and are none. */
+/** Returns true if the path can refer to a secret, as opposed to a folder or the root of the engine. */
 export function isKeyPath(path: string): boolean {
   return path !== '' && !path.endsWith('/')
 }

@@ -1,15 +1,15 @@
 /**
- * When a login that fails too often locks its name, and for how long. Durations in seconds. Pure.
+ * Settings for locking out a user after repeated failed logins. Durations are in seconds. Pure.
  *
- * Three say it, field by field: how the mount is tuned, the configuration for its type, the configuration for all types;
- * then the defaults.
+ * Each field is taken from the first source that sets it: the mount's tuning, the server configuration for the auth
+ * type, the server configuration for all types, and finally the defaults.
  */
 export interface UserLockoutConfig {
-  /** Failures that lock. */
+  /** The number of failed logins that triggers a lockout. */
   readonly threshold: number
-  /** How long. */
+  /** How long a lockout lasts. */
   readonly duration: number
-  /** Without a failure for so long, counting begins anew. */
+  /** The failure count is reset after this long without a failed login. */
   readonly counterReset: number
   readonly disabled: boolean
 }
@@ -21,23 +21,29 @@ export const DEFAULT_USER_LOCKOUT: UserLockoutConfig = {
   disabled: false,
 }
 
-/** Of a mount that is tuned in other fields: 0 and `false` leave it to the configuration. */
+/**
+ * The lockout tuning of a mount that sets none of these fields. 0 and `false` mean that the server configuration
+ * applies.
+ */
 export const UNTUNED_USER_LOCKOUT: UserLockoutConfig = { threshold: 0, duration: 0, counterReset: 0, disabled: false }
 
-/** Auth methods that know in whose name a login comes. */
+/** The auth methods that support lockout, because they can identify who is logging in. */
 export const LOCKOUT_TYPES: readonly string[] = ['userpass', 'approle']
 
-/** Whom a part of the configuration is for, as Vault knows them. There is no `ldap` here. */
+/**
+ * The scopes that Vault's lockout configuration accepts. `ldap` is accepted although this server has no LDAP auth
+ * method.
+ */
 export const LOCKOUT_SCOPES = ['all', 'userpass', 'approle', 'ldap'] as const
 export type LockoutScope = (typeof LOCKOUT_SCOPES)[number]
 
-/** What a configuration says for one scope. Numbers are more than 0. */
+/** The configured lockout settings for one scope. Numbers are greater than 0. */
 export type ConfiguredUserLockout = { readonly [K in keyof UserLockoutConfig]: UserLockoutConfig[K] | undefined }
 
-/** What the server was started with. */
+/** The lockout settings that the server was started with, by scope. */
 export type UserLockoutSettings = { readonly [S in LockoutScope]?: ConfiguredUserLockout | undefined }
 
-/** What holds for auth methods of a type, where their mount is not tuned. */
+/** Returns the lockout settings for an auth type, before any mount tuning is applied. */
 export function userLockoutOfType(type: string, settings: UserLockoutSettings): UserLockoutConfig {
   const scope = LOCKOUT_SCOPES.find((one) => one === type)
   const own = scope === undefined ? undefined : settings[scope]
@@ -51,7 +57,10 @@ export function userLockoutOfType(type: string, settings: UserLockoutSettings): 
   }
 }
 
-/** What holds for a mount. Tuning can turn locking off, and not on where the configuration turns it off: as in Vault. */
+/**
+ * Returns the lockout settings for a mount. As in Vault, tuning can disable lockout, but cannot enable it if the server
+ * configuration disables it.
+ */
 export function effectiveUserLockout(
   type: string,
   tuned: UserLockoutConfig | undefined,

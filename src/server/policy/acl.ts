@@ -1,16 +1,18 @@
 /**
- * The access decision: whether a caller's policies allow a request.
+ * Decides whether a caller's policies allow a request.
  *
- * A caller's policies are compiled once; `authorize` then runs on every request and allocates nothing for a plain rule.
- * One rule decides: the first hit among exact path, exact path without the slash of a list, best pattern, best pattern
- * without the slash. Nothing else is consulted, so a broad grant never reaches past a more specific deny (S5 of
- * docs/security-statements.md).
+ * A caller's policies are compiled once. `authorize` then runs on every request and allocates nothing for a rule
+ * without conditions.
  *
- * Invariant: pure. The same policies and request give the same decision, whatever the order of the policies; requests
- * are judged, never kept, never changed. Anything unknown is denied.
+ * Exactly one rule decides. It is the first match among: the exact path, the exact path without a list's trailing
+ * slash, the best pattern, and the best pattern without that slash. No other rule is consulted, so a broad grant never
+ * overrides a more specific deny (S5 in docs/security-statements.md).
  *
- * It does not know which paths need sudo: an allowed decision says whether the caller has it, the pipeline asks. It does
- * not enforce `mfa_methods`.
+ * Invariant: pure. The same policies and request always give the same decision, regardless of policy order. Requests
+ * are never stored or modified. Anything unrecognized is denied.
+ *
+ * This file does not track which paths require sudo: an allowed decision reports whether the caller has sudo, and the
+ * pipeline checks that. `mfa_methods` is not enforced.
  */
 import type { JsonObject } from '../../base/json/json.ts'
 import type { Operation } from '../logical/logical.ts'
@@ -24,12 +26,12 @@ import type { TemplateSubject } from './template.ts'
 export type AccessOperation = Operation | 'help'
 
 export interface AccessRequest {
-  /** Canonical, without leading slash. A list's path may end in `/`. */
+  /** The canonical path, without a leading slash. A list path may end in `/`. */
   readonly path: string
   readonly operation: AccessOperation
   /** Body fields, or the query of a read. */
   readonly data: JsonObject | undefined
-  /** The X-Vault-Wrap-TTL header in seconds; 0 is as if it were absent. */
+  /** The X-Vault-Wrap-TTL header, in seconds. 0 is the same as no header. */
   readonly wrapTtlSeconds: number | undefined
 }
 
@@ -43,11 +45,14 @@ export type DenyReason =
 
 export interface Allowed {
   readonly allowed: true
-  /** The rule (or root) gives sudo on this path as well. */
+  /** True if the caller also has sudo on this path, through the rule or as root. */
   readonly sudo: boolean
   /** Policies that grant the operation, sorted. */
   readonly grantedBy: readonly string[]
-  /** Most entries one list answer may have; 0 sets no bound. The caller of `authorize` caps the request's `limit`. */
+  /**
+   * The maximum number of entries in a list response, or 0 for no limit. The caller of `authorize` must apply it to the
+   * request's `limit`.
+   */
   readonly paginationLimit: number
 }
 export interface Denied {
@@ -58,18 +63,23 @@ export interface Denied {
 export type Decision = Allowed | Denied
 
 export interface Acl {
-  /** The root policy: everything is allowed. */
+  /** True for the root policy, which allows everything. */
   readonly root: boolean
-  /** Unix milliseconds after which the ACL must be compiled again; infinity unless a rule has an `expiration`. */
+  /** When the ACL must be recompiled, in Unix milliseconds. Infinity unless a rule has an `expiration`. */
   readonly validUntil: number
-  /** Whether a path speaks of the caller, so that another subject may have other rules. */
+  /** True if any rule path is a template, so the rules depend on the caller's identity. */
   readonly templated: boolean
   authorize(request: AccessRequest): Decision
-  /** In Vault's own order; only `deny` when there is nothing, only `root` for root. The path is taken as a list's path. */
+  /**
+   * Returns the capabilities on a path, in Vault's order: just `deny` if there are none, and just `root` for root. The
+   * path is matched as for a list request.
+   */
   capabilitiesOn(path: string): ReadonlySet<Capability | 'root'>
-  /** Whether anything at or below a mount (`secret/`) is granted, so that its existence may be shown. */
+  /**
+   * Returns true if the caller has any access at or under a mount (`secret/`), and so may see that the mount exists.
+   */
   canSee(mount: string): boolean
-  /** Every rule, for showing: paths as a policy writes them, capabilities sorted. Root has none. */
+  /** Returns all rules for display, with paths in policy syntax and sorted capabilities. Root has no rules. */
   rules(): { readonly exact: readonly ShownRule[]; readonly patterns: readonly ShownRule[] }
 }
 
@@ -78,13 +88,14 @@ export interface ShownRule {
   readonly capabilities: readonly string[]
 }
 
-/** `root` beside other policies. A token may hold it alone or not at all. */
+/** Thrown when `root` is combined with other policies. A token that has `root` cannot have any other policy. */
 export class RootPolicyError extends Error {
   readonly code = 'policy-root-not-alone'
 }
 
 /**
- * `now` (unix milliseconds) leaves out rules that have expired. Without it every rule with an `expiration` is left out.
+ * Compiles policies into an ACL. Rules that have expired at `now` (Unix milliseconds) are omitted. If `now` is not
+ * passed, every rule with an `expiration` is omitted.
  * @throws {RootPolicyError}
  */
 export function compileAcl(
@@ -128,7 +139,7 @@ const DENIED: Readonly<Record<DenyReason, Denied>> = {
   'parameter-denied': { allowed: false, reason: 'parameter-denied' },
 }
 
-/** Whether request data is judged. A list or delete has none. */
+/** Whether parameter rules apply to each operation. List, scan and delete requests have no data to check. */
 const JUDGES_DATA: Readonly<Record<Exclude<AccessOperation, 'help'>, boolean>> = {
   create: true,
   read: true,
@@ -148,17 +159,17 @@ interface Conditions {
 interface CompiledRule {
   readonly capabilities: ReadonlySet<Capability>
   readonly grantsSomething: boolean
-  /** Before conditions. */
+  /** The decision for each operation, before `conditions` are checked. */
   readonly decisions: Readonly<Record<Exclude<AccessOperation, 'help'>, Decision>>
   readonly conditions: Conditions | undefined
-  /** Place in the order of precedence; 0 is the most specific of the caller's rules. */
+  /** The rule's position in precedence order. 0 is the caller's most specific rule. */
   readonly rank: number
 }
 
 interface SegmentsRule {
   readonly rule: CompiledRule
   readonly pattern: SegmentsPattern
-  /** The literal text before the first `+` segment: a cheap test before the path is split. */
+  /** The literal prefix before the first `+` segment, used as a cheap check before splitting the path. */
   readonly head: string
 }
 
@@ -216,14 +227,17 @@ class RuleAcl implements Acl {
     return {
       exact: Array.from(this.#exact, ([path, rule]) => shown(path, rule)),
       patterns: [
-        // As Vault shows them: without the closing `*`.
+        // Vault shows prefix rules without the trailing `*`.
         ...Array.from(this.#prefixes, ([prefix, rule]) => shown(prefix, rule)),
         ...this.#segments.map(({ rule, pattern }) => shown(formatPattern(pattern), rule)),
       ],
     }
   }
 
-  /** A grant that loses to a deny on the whole mount shows nothing. */
+  /**
+   * Returns true if a `+` pattern grants access under the mount. A grant is ignored if a deny on the whole mount takes
+   * precedence over it.
+   */
   #segmentsReachBelow(mount: string): boolean {
     const cover = this.#prefixTable.longestOf(mount)
     const parts = mount.replace(/\/$/, '').split('/')
@@ -233,7 +247,10 @@ class RuleAcl implements Acl {
     )
   }
 
-  /** The one rule that decides. The order keeps a list from passing a more specific deny (S5). */
+  /**
+   * Finds the rule that decides a request. The lookup order stops a list request from bypassing a more specific deny
+   * (S5).
+   */
   #find(path: string, isList: boolean): CompiledRule | undefined {
     const withoutSlash = isList && path.endsWith('/') ? path.slice(0, -1) : undefined
     const exact = this.#exact.get(path) ?? (withoutSlash === undefined ? undefined : this.#exact.get(withoutSlash))
@@ -288,7 +305,10 @@ function conditionsOf(merged: MergedRule): Conditions | undefined {
   return { minWrappingTtl, maxWrappingTtl, parameters: { allowed, denied, required } }
 }
 
-/** Bounds that exclude each other, as a merge can make them, refuse every TTL and every unwrapped request. */
+/**
+ * Returns the reason why a request fails a rule's conditions, if any. If merged rules leave the minimum wrapping TTL
+ * above the maximum, every request is denied.
+ */
 function refusal(conditions: Conditions, request: AccessRequest, judgesData: boolean): DenyReason | undefined {
   const { minWrappingTtl, maxWrappingTtl } = conditions
   const ttl = request.wrapTtlSeconds ?? 0

@@ -1,14 +1,14 @@
-/** The policies that exist without being written. */
+/** The built-in policies. */
 
 export const ROOT_POLICY = 'root'
 export const DEFAULT_POLICY = 'default'
 export const RESPONSE_WRAPPING_POLICY = 'response-wrapping'
 
-/** Written once at initialisation. Operators may change it and may not delete it. */
-export const DEFAULT_POLICY_TEXT = `# What every token may do unless it was made without this policy.
-# It concerns the token itself: nothing here opens a secrets engine.
+/** The `default` policy, written once at initialisation. It can be changed but not deleted. */
+export const DEFAULT_POLICY_TEXT = `# Attached to every token, unless the token was created without it.
+# It only covers the token itself and grants no access to shared secrets.
 
-# Look at, renew and give up one's own token
+# Let a token look up, renew and revoke itself
 path "auth/token/lookup-self" {
   capabilities = ["read"]
 }
@@ -19,7 +19,7 @@ path "auth/token/revoke-self" {
   capabilities = ["update"]
 }
 
-# Ask what one may do
+# Let a token check its own capabilities
 path "sys/capabilities-self" {
   capabilities = ["update"]
 }
@@ -27,7 +27,7 @@ path "sys/internal/ui/resultant-acl" {
   capabilities = ["read"]
 }
 
-# One's own entity
+# Let a token read its own entity
 path "identity/entity/id/{{identity.entity.id}}" {
   capabilities = ["read"]
 }
@@ -35,7 +35,7 @@ path "identity/entity/name/{{identity.entity.name}}" {
   capabilities = ["read"]
 }
 
-# Leases whose id one knows
+# Let a token look up and renew leases by ID
 path "sys/renew" {
   capabilities = ["update"]
 }
@@ -62,7 +62,7 @@ path "sys/wrapping/unwrap" {
   capabilities = ["update"]
 }
 
-# Digests of data that one sends along
+# Let a token hash data
 path "sys/tools/hash" {
   capabilities = ["update"]
 }
@@ -70,7 +70,7 @@ path "sys/tools/hash/*" {
   capabilities = ["update"]
 }
 
-# What Vault's own default policy also holds
+# Included to match Vault's default policy
 path "sys/control-group/request" {
   capabilities = ["update"]
 }
@@ -79,7 +79,7 @@ path "identity/oidc/provider/+/authorize" {
 }
 `
 
-/** Of the token that opens one wrapped answer. Cannot be changed, listed or given to another token. */
+/** The policy of wrapping tokens. It cannot be changed, listed or assigned to other tokens. */
 export const RESPONSE_WRAPPING_POLICY_TEXT = `path "cubbyhole/response" {
   capabilities = ["create", "read"]
 }

@@ -1,6 +1,6 @@
 /**
- * ACL policies: text to rules (`parse.ts`), rules to decisions (`acl.ts`), and where they rest (`store.ts`). Everything
- * outside asks the store. Beside them password policies, which are another thing with the same word (`password.ts`).
+ * ACL policies: parsing (`parse.ts`), access decisions (`acl.ts`) and storage (`store.ts`). Code outside this folder
+ * goes through the store. The folder also contains password policies (`password.ts`), which share only the name.
  */
 export type { Acl } from './acl.ts'
 export { generatePassword, type PasswordPolicy, PasswordPolicyError, parsePasswordPolicy } from './password.ts'

@@ -1,7 +1,7 @@
 /**
- * Rules for the same path, from all of a caller's policies, become one.
+ * Merges the rules that a caller's policies have for the same path into one rule.
  *
- * Invariant: the order of the policies does not matter, and `deny` in any of them leaves nothing but `deny`.
+ * Invariant: the order of the policies does not matter, and `deny` in any of them overrides every other capability.
  */
 import type { JsonValue } from '../../base/json/json.ts'
 import { parsePattern, type PathPattern, patternKey } from './pattern.ts'
@@ -10,7 +10,7 @@ import { expandTemplate, type TemplateSubject } from './template.ts'
 
 export interface MergedRule {
   readonly pattern: PathPattern
-  /** Which policies grant a capability. Holds only `deny` when any of them denies. */
+  /** Maps each capability to the policies that grant it. Contains only `deny` if any policy denies the path. */
   readonly granted: Map<Capability, Set<string>>
   readonly allowed: Map<string, readonly JsonValue[]>
   readonly denied: Map<string, readonly JsonValue[]>
@@ -23,11 +23,14 @@ export interface MergedRule {
 
 interface MergedRules {
   readonly rules: readonly MergedRule[]
-  /** Unix milliseconds up to which the rules hold: the first `expiration` ahead, infinity without one. */
+  /** The earliest upcoming `expiration` in Unix milliseconds, or infinity if there is none. */
   readonly validUntil: number
 }
 
-/** Drops rules that have expired at `now` (unix milliseconds) and paths that cannot be resolved for the subject. */
+/**
+ * Merges the rules of all policies by path. Drops rules that have expired at `now` (Unix milliseconds) and templated
+ * paths that cannot be resolved for the subject.
+ */
 export function mergePolicies(
   policies: readonly Policy[],
   subject: TemplateSubject | undefined,
@@ -99,7 +102,7 @@ function grant(target: MergedRule, capability: Capability, policy: string): void
   else by.add(policy)
 }
 
-/** An empty list, which stands for any value, beats a list of values. */
+/** Merges parameter value lists. An empty list means any value, so it overrides a list of specific values. */
 function mergeValues(
   target: Map<string, readonly JsonValue[]>,
   added: ReadonlyMap<string, readonly JsonValue[]>,
@@ -111,7 +114,7 @@ function mergeValues(
   }
 }
 
-/** The smaller of two bounds, where 0 is no bound. */
+/** Returns the smaller of two limits, where 0 means no limit. */
 function smallerBound(a: number, b: number): number {
   return a === 0 || b === 0 ? a + b : Math.min(a, b)
 }

@@ -1,11 +1,13 @@
 /**
- * Which request data a rule allows. Pure: data is read, never kept, never changed.
+ * Checks request data against a rule's parameter constraints. Pure: the data is never stored or modified.
  *
- * Names in a rule are lower case. A required name is compared with the request's key as sent; allowed and denied names
- * with its lower-case form. Only the top level is looked at: for KV v2 that is `data` and `options`.
+ * Parameter names in a rule are lower case. Required names are compared with the request's keys as sent, and allowed
+ * and denied names with the lower-cased keys. Only top-level keys are checked, which for KV v2 means `data` and
+ * `options`.
  *
- * A value matches as a whole, or element by element when it is a list or a string with commas: denied when any element
- * is, allowed when every element is. Vault does that from 1.20 on, OpenBao looks at the whole value only.
+ * A value is matched as a whole, and also element by element if it is a list or a comma-separated string. It is denied
+ * if any element is denied, and allowed if every element is allowed. This matches Vault 1.20 and later. OpenBao checks
+ * only the whole value.
  */
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
 import type { ParameterRules } from './policy.ts'
@@ -47,7 +49,7 @@ function isAllowed(
   return elements.length > 0 && elements.every((one) => matchesAny(values, one))
 }
 
-/** The elements of a list value; none for a value that is not a list. */
+/** Returns the elements of a list or a comma-separated string, or an empty list for any other value. */
 function elementsOf(value: JsonValue | undefined): readonly JsonValue[] {
   const plain = value instanceof RawJson ? value.value() : value
   if (Array.isArray(plain)) return plain
@@ -61,7 +63,10 @@ function matchesAny(rules: readonly JsonValue[], value: JsonValue | undefined): 
   )
 }
 
-/** `*x*` contains, `*x` ends, `x*` begins, all else equals. A lone `*` is a literal `*`. */
+/**
+ * Matches a glob: `*x*` means contains, `*x` ends with, and `x*` starts with. Anything else, including a lone `*`, must
+ * match exactly.
+ */
 function matchesGlob(rule: string, value: string): boolean {
   if (rule.length < 2) return rule === value
   const open = rule.startsWith('*')
@@ -96,8 +101,8 @@ function isNumber(value: JsonValue): value is number | ExactNumber {
 }
 
 /**
- * One text per numeric value, without losing a digit: `1.0`, `1` and `10e-1` are all `1e0`; the text itself where the
- * exponent is beyond reason.
+ * Returns a canonical string for a number without losing precision: `1.0`, `1` and `10e-1` all become `1e0`. A number
+ * with an extremely large exponent is returned unchanged.
  */
 function canonicalNumber(number: number | ExactNumber): string {
   const text = number instanceof ExactNumber ? number.text : String(number)
@@ -116,7 +121,7 @@ function trimZerosBefore(digits: string): string {
   return digits.slice(from)
 }
 
-/** Not `/0+$/`, which is quadratic on `000…01`. */
+/** Removes trailing zeros. Avoids `/0+$/`, which takes quadratic time on `000…01`. */
 function trimZerosAfter(digits: string): string {
   let end = digits.length
   while (digits[end - 1] === '0') end -= 1

@@ -1,11 +1,11 @@
 /**
- * Policy text -> `Policy`.
+ * Parses policy source into a `Policy`.
  *
- * Invariant: the answer is a whole policy or a `PolicySyntaxError`; never a part of a policy. The error's message is
- * what follows `failed to parse policy: ` for clients.
+ * Invariant: parsing either returns a complete policy or throws `PolicySyntaxError`. Clients see the error's message
+ * after `failed to parse policy: `.
  *
- * Stricter than OpenBao where its HCL1 reader guesses: a key that stands twice in one rule is an error (it would keep
- * only one of the two), and a `path` without a path of its own is an error.
+ * This parser is stricter than OpenBao's in two ambiguous cases, both errors here: a duplicate key in one rule (OpenBao
+ * keeps only one of the two), and a `path` block without a path.
  */
 import { byteLength } from '../../base/json/byte-length.ts'
 import {
@@ -29,7 +29,10 @@ export function parsePolicy(name: string, source: string): Policy {
   for (const entry of parseDocument(source).entries) {
     if (entry.key === 'name') continue
     if (entry.key !== 'path') throw unknownKey('', entry)
-    for (const { key, at, value } of entriesOf(entry.value, 'path needs a path and a block: path "secret/*" { … }')) {
+    for (const { key, at, value } of entriesOf(
+      entry.value,
+      'path requires a label and a block, as in path "secret/*" { … }',
+    )) {
       const path = parseRulePath(key, at)
       for (const block of blocksOf(value, `path ${quote(key)}: expected a block`)) {
         const { rule, ignored } = parseRuleBody(key, block)
@@ -43,7 +46,7 @@ export function parsePolicy(name: string, source: string): Policy {
   return { name, rules, warnings }
 }
 
-/** Lower case without blanks around it: ` Root` is `root` (S3). Every comparison and every key uses this form. */
+/** Trims and lower-cases a policy name, so ` Root` is `root` (S3). All comparisons and storage keys use this form. */
 export function normalizePolicyName(name: string): string {
   return name.trim().toLowerCase()
 }
@@ -51,7 +54,10 @@ export function normalizePolicyName(name: string): string {
 function parseDocument(source: string): SyntaxObject {
   const start: Position = { line: 1, column: 1 }
   if (byteLength(source) > MAX_POLICY_BYTES) {
-    throw new PolicySyntaxError(`the policy is larger than ${MAX_POLICY_BYTES} bytes: split it`, start)
+    throw new PolicySyntaxError(
+      `the policy is larger than ${MAX_POLICY_BYTES} bytes: split it into smaller policies`,
+      start,
+    )
   }
   try {
     return parseSyntax(source)
@@ -65,7 +71,7 @@ function parseRulePath(path: string, at: Position): PathPattern | PathTemplate {
   try {
     const template = parseTemplate(path)
     if (template === undefined) return parsePattern(path)
-    // Values hold no wildcards and are never empty, so one sample shows whether any expansion is a legal pattern.
+    // Template values are never empty and never contain wildcards, so checking one sample expansion validates them all.
     parsePattern(template.parts.map((part) => ('literal' in part ? part.literal : 'x')).join(''))
     return template
   } catch (error) {
@@ -79,7 +85,7 @@ function entriesOf(node: SyntaxNode, message: string): readonly SyntaxEntry[] {
   return blocksOf(node, message).flatMap((block) => block.entries)
 }
 
-/** A block, or a list of blocks. */
+/** Returns a block, or a list of blocks, as an array. Throws `message` for anything else. */
 function blocksOf(node: SyntaxNode, message: string): readonly SyntaxObject[] {
   const nodes = node.kind === 'list' ? node.items : [node]
   return nodes.map((block) => {

@@ -1,8 +1,8 @@
 /**
- * Password policies: text -> rules -> passwords. Pure; random bytes are an argument.
+ * Parses password policies and generates passwords from them. Pure: the source of random bytes is passed in.
  *
- * Invariant: every character is drawn without bias, and making a password is bounded work: one that is drawn at random
- * and misses a rule is thrown away a few times, then one is put together that meets them all.
+ * Invariant: every character is drawn without bias, and generation takes bounded time. After a fixed number of random
+ * passwords fail the rules, a password is constructed to satisfy them.
  */
 import { HclSyntaxError, parseSyntax, type SyntaxEntry, type SyntaxNode, type SyntaxObject } from '../hcl/index.ts'
 
@@ -12,26 +12,29 @@ export interface PasswordPolicy {
 }
 
 interface CharsetRule {
-  /** Each once, by code point. */
+  /** The distinct characters, one code point each. */
   readonly charset: readonly string[]
   readonly minChars: number
 }
 
 const MIN_LENGTH = 4
 const MAX_LENGTH = 100
-/** Distinct characters of all rules. */
+/** The maximum number of distinct characters across all rules. */
 const MAX_CHARACTERS = 1000
 const MAX_RULES = 100
-/** In characters: whoever may ask for a password makes the server read the policy. */
+/** The maximum policy length, in characters. It is limited because every password request parses the policy. */
 const MAX_POLICY_LENGTH = 64 * 1024
 const DRAWS = 50
 
-/** What is wrong with a policy, for whoever wrote it. */
+/** Thrown for an invalid password policy. The message is meant for the policy's author. */
 export class PasswordPolicyError extends Error {
   readonly code = 'password-policy'
 }
 
-/** HCL or JSON: `length`, and blocks `rule "charset"` with `charset` and `min-chars`. @throws {PasswordPolicyError} */
+/**
+ * Parses a password policy in HCL or JSON: a `length`, and `rule "charset"` blocks with `charset` and `min-chars`.
+ * @throws {PasswordPolicyError}
+ */
 export function parsePasswordPolicy(text: string): PasswordPolicy {
   if (text.length > MAX_POLICY_LENGTH) refuse(`invalid password policy: longer than ${MAX_POLICY_LENGTH} characters`)
   const document = readSyntax(text)
@@ -54,7 +57,7 @@ export function parsePasswordPolicy(text: string): PasswordPolicy {
   return { length, rules }
 }
 
-/** `random` gives so many bytes. */
+/** Generates a password that satisfies the policy. `random` returns the requested number of random bytes. */
 export function generatePassword({ length, rules }: PasswordPolicy, random: (bytes: number) => Uint8Array): string {
   const draw = drawing(random)
   const all = unionOf(rules)
@@ -78,7 +81,7 @@ export function generatePassword({ length, rules }: PasswordPolicy, random: (byt
   return password
 }
 
-/** One of a list of at most 65,536, each as likely as the others. */
+/** Returns a function that picks a uniformly random element from a list of at most 65,536 elements. */
 function drawing(random: (bytes: number) => Uint8Array): <T>(from: readonly T[]) => T {
   let bytes: Uint8Array = new Uint8Array(0)
   let at = 0
@@ -95,7 +98,7 @@ function drawing(random: (bytes: number) => Uint8Array): <T>(from: readonly T[])
     let number = next()
     while (number >= fair) number = next()
     const [chosen] = from.slice(number % from.length, (number % from.length) + 1)
-    if (chosen === undefined) throw new Error('nothing to draw from')
+    if (chosen === undefined) throw new Error('cannot pick from an empty list')
     return chosen
   }
 }
@@ -126,17 +129,17 @@ function readCharset({ entries }: SyntaxObject): CharsetRule {
   for (const entry of entries) {
     if (entry.key === 'charset') charset = [...new Set(textOf(entry))]
     else if (entry.key === 'min-chars') minChars = wholeOf(entry)
-    else refuse(`invalid password policy: unknown key ${JSON.stringify(entry.key)} of a charset`)
+    else refuse(`invalid password policy: unknown key ${JSON.stringify(entry.key)} in a charset rule`)
   }
   if (charset.length === 0) refuse('invalid password policy: no charset specified')
   if (!charset.every((character) => /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u.test(character)))
-    refuse('invalid password policy: a charset holds what cannot be printed')
+    refuse('invalid password policy: a charset contains non-printable characters')
   return { charset, minChars }
 }
 
 function objectsOf(node: SyntaxNode): SyntaxObject[] {
   if (node.kind === 'list') return node.items.flatMap(objectsOf)
-  return node.kind === 'object' ? [node] : refuse('invalid password policy: a rule is a block')
+  return node.kind === 'object' ? [node] : refuse('invalid password policy: a rule must be a block')
 }
 
 function wholeOf({ key, value }: SyntaxEntry): number {
@@ -145,7 +148,7 @@ function wholeOf({ key, value }: SyntaxEntry): number {
 }
 
 function textOf({ key, value }: SyntaxEntry): string {
-  return value.kind === 'string' ? value.value : refuse(`invalid password policy: ${key} must be a text`)
+  return value.kind === 'string' ? value.value : refuse(`invalid password policy: ${key} must be a string`)
 }
 
 function refuse(reason: string): never {

@@ -1,13 +1,13 @@
 /**
- * Path patterns of policy rules: parsed once, so that nothing after this file looks at `*` or `+` characters.
+ * Path patterns of policy rules. They are parsed once here, so no other file interprets `*` or `+`.
  *
- * `*` counts only as the last character; `+` only as a whole segment. A path with a segment that merely starts with `+`
- * is filed with the wildcards, as Vault does, and still compares literally.
+ * `*` is a wildcard only as the last character, and `+` only as a whole segment. As in Vault, a path with a segment
+ * that merely starts with `+` is classified as a wildcard pattern, but that segment is matched literally.
  */
 import { byteLength } from '../../base/json/byte-length.ts'
 export type Segment = { readonly literal: string } | { readonly any: true }
 
-/** `text` is the path as written without leading slash and without the closing `*`. */
+/** A parsed rule path. `text` is the path as written, without the leading slash and the trailing `*`. */
 export type PathPattern =
   | { readonly kind: 'exact'; readonly text: string }
   | { readonly kind: 'prefix'; readonly text: string }
@@ -15,13 +15,13 @@ export type PathPattern =
       readonly kind: 'segments'
       readonly text: string
       readonly segments: readonly Segment[]
-      /** The last segment is a beginning, and more segments may follow. */
+      /** True if the pattern ends in `*`: the last segment matches as a prefix, and more segments may follow. */
       readonly prefix: boolean
     }
 
 export type SegmentsPattern = Extract<PathPattern, { kind: 'segments' }>
 
-/** `+*` would be neither a segment nor a beginning. The caller reports it as `path "p": <message>`. */
+/** Thrown for a pattern that contains `+*`, which is ambiguous. The caller reports it as `path "p": <message>`. */
 export class PathPatternError extends Error {
   readonly code = 'path-pattern'
 }
@@ -39,19 +39,20 @@ export function parsePattern(source: string): PathPattern {
   return prefix ? { kind: 'prefix', text } : { kind: 'exact', text }
 }
 
-/** Two rules with equal keys are the same rule and merge. */
+/** Returns a key that identifies the pattern. Rules with equal keys are merged. */
 export function patternKey(pattern: PathPattern): string {
   return `${pattern.kind}:${isOpen(pattern) ? '*' : '.'}${pattern.text}`
 }
 
-/** The pattern as a policy would write it. */
+/** Formats the pattern in policy syntax. */
 export function formatPattern(pattern: PathPattern): string {
   return isOpen(pattern) ? `${pattern.text}*` : pattern.text
 }
 
 /**
- * Positive when `a` is the more specific one. In order: an exact path beats all; the later first wildcard; no closing
- * `*`; fewer `+`; longer text; lexicographically greater. Zero only for equal patterns.
+ * Returns a positive number if `a` is more specific than `b`, and zero only for equal patterns. The winner is decided
+ * by, in order: being an exact path, a later first wildcard, no trailing `*`, fewer `+` signs, greater length, and
+ * sorting later lexicographically.
  */
 export function comparePrecedence(a: PathPattern, b: PathPattern): number {
   return (
@@ -63,7 +64,9 @@ export function comparePrecedence(a: PathPattern, b: PathPattern): number {
   )
 }
 
-/** Whether a path that was split on `/` matches. `+` matches one segment, which may be empty. */
+/**
+ * Returns true if the pattern matches a path that has been split on `/`. `+` matches one segment, which may be empty.
+ */
 export function matchesSegments(pattern: SegmentsPattern, parts: readonly string[]): boolean {
   const { segments, prefix } = pattern
   const last = segments.length - 1
@@ -78,7 +81,10 @@ export function matchesSegments(pattern: SegmentsPattern, parts: readonly string
   return true
 }
 
-/** Whether the pattern can match the mount itself or any path below it. `mount` is given in segments, without the last slash. */
+/**
+ * Returns true if the pattern can match the mount or any path under it. `mount` is the mount path split into segments,
+ * without the trailing slash.
+ */
 export function reachesBelow(pattern: SegmentsPattern, mount: readonly string[]): boolean {
   const { segments, prefix } = pattern
   for (const [index, part] of mount.entries()) {
@@ -95,7 +101,10 @@ function isOpen(pattern: PathPattern): boolean {
   return pattern.kind === 'prefix' || (pattern.kind === 'segments' && pattern.prefix)
 }
 
-/** Vault counts bytes, and every `+` sign, also one inside a segment. */
+/**
+ * Returns the offset of the first wildcard. As in Vault, the offset is in bytes, and a `+` inside a segment also
+ * counts.
+ */
 function firstWildcard(pattern: PathPattern): number {
   if (pattern.kind === 'exact') return Number.MAX_SAFE_INTEGER
   const end = pattern.kind === 'prefix' ? pattern.text.length : pattern.text.indexOf('+')

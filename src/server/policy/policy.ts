@@ -1,13 +1,18 @@
-/** What a parsed policy is. Made by `parse.ts`, compiled by `acl.ts`; nothing else looks at policy text. */
+/**
+ * Types for a parsed policy. `parse.ts` creates it and `acl.ts` compiles it. No other code interprets policy source.
+ */
 import type { JsonValue } from '../../base/json/json.ts'
 import type { PathPattern } from './pattern.ts'
 import type { PathTemplate } from './template.ts'
 
-/** In the order in which Vault lists them before it sorts. */
+/** The capabilities, in the order that Vault uses before sorting. */
 export const CAPABILITIES = ['deny', 'sudo', 'read', 'list', 'update', 'delete', 'create', 'patch', 'scan'] as const
 export type Capability = (typeof CAPABILITIES)[number]
 
-/** Names are lower case. An empty list of values means any value; the name `*` stands for every name. */
+/**
+ * A rule's parameter constraints. Names are lower case. An empty value list means any value, and the name `*` means any
+ * parameter.
+ */
 export interface ParameterRules {
   readonly allowed: ReadonlyMap<string, readonly JsonValue[]>
   readonly denied: ReadonlyMap<string, readonly JsonValue[]>
@@ -16,23 +21,26 @@ export interface ParameterRules {
 
 export interface PathRule {
   readonly path: PathPattern | PathTemplate
-  /** `deny` stands alone. Empty: the rule grants nothing and still shadows broader rules. */
+  /**
+   * If it contains `deny`, it contains nothing else. If empty, the rule grants nothing but still overrides broader
+   * rules.
+   */
   readonly capabilities: ReadonlySet<Capability>
   readonly parameters: ParameterRules
-  /** Seconds; 0 sets no bound. */
+  /** In seconds. 0 means no limit. */
   readonly minWrappingTtl: number
   readonly maxWrappingTtl: number
-  /** Entries of one list answer; 0 sets no bound. */
+  /** The maximum number of entries in a list response, or 0 for no limit. */
   readonly paginationLimit: number
   readonly mfaMethods: ReadonlySet<string>
-  /** Unix milliseconds after which the rule is as if it were not written; `undefined` for never. */
+  /** The time after which the rule is ignored, in Unix milliseconds. `undefined` if it never expires. */
   readonly expiresAt: number | undefined
 }
 
 export interface Policy {
   readonly name: string
   readonly rules: readonly PathRule[]
-  /** What the text asks for and this server does not enforce. For the answer to the write. */
+  /** Warnings about settings that this server does not enforce, returned when the policy is written. */
   readonly warnings: readonly string[]
 }
 

@@ -1,14 +1,14 @@
 /**
- * Longest-prefix look-up in O(log n) comparisons.
+ * Longest-prefix lookup in O(log n) comparisons.
  *
- * The prefixes are sorted; each knows the longest other one that it starts with. The greatest prefix that is not above a
- * text starts with every prefix of that text (whatever sorts between `p` and `p…` starts with `p`), so the answer is it
- * or one of its parents.
+ * The prefixes are sorted, and each records its parent: the longest other prefix that it starts with. A lookup finds
+ * the last prefix that sorts at or before the string. Anything that sorts between `p` and `p…` starts with `p`, so the
+ * longest match is that prefix or one of its ancestors.
  */
 export class PrefixTable<T> {
   readonly #prefixes: readonly string[]
   readonly #values: readonly T[]
-  /** Index of the parent, -1 for none. */
+  /** The index of each prefix's parent, or -1 if it has none. */
   readonly #parents: readonly number[]
 
   constructor(entries: readonly (readonly [prefix: string, value: T])[]) {

@@ -1,6 +1,5 @@
 /**
- * The body of one `path` block -> a rule without its path. One function per key, in one table: a key that is not there
- * is an error.
+ * Parses the body of one `path` block into a rule. A table maps each key to its parser, and any other key is an error.
  */
 import { ExactNumber, type JsonObject, type JsonValue } from '../../base/json/json.ts'
 import { parseInstant } from './instant.ts'
@@ -49,10 +48,10 @@ const KEYS: ReadonlyMap<string, KeyReader> = new Map<string, KeyReader>([
   ['subscribe_event_types', acceptSilently],
 ])
 
-/** These are blocks, which HCL lets stand more than once. */
+/** The keys that may appear more than once, because they are HCL blocks. */
 const REPEATABLE = new Set(['allowed_parameters', 'denied_parameters'])
 
-/** Vault has them and this server has nothing they could allow. */
+/** Vault capabilities that are accepted but have no effect on this server. */
 const WITHOUT_EFFECT = new Set(['subscribe', 'recover'])
 
 const LEGACY = new Map<string, readonly Capability[]>([
@@ -104,7 +103,7 @@ function emptyDraft(where: string): Draft {
   }
 }
 
-/** `deny` wipes the other capabilities and every condition of its rule. */
+/** Builds the final rule. `deny` clears all other capabilities and conditions. */
 function finish(draft: Draft): Omit<PathRule, 'path'> {
   const { capabilities, allowed, denied, required, expiresAt } = draft
   if (capabilities.has('deny')) {
@@ -139,7 +138,10 @@ function readLegacyPolicy(draft: Draft, entry: SyntaxEntry): void {
 function readParameters(draft: Draft, target: Map<string, readonly JsonValue[]>, entry: SyntaxEntry): void {
   const { value } = entry
   if (value.kind !== 'object') {
-    throw new PolicySyntaxError(`${draft.where}: ${entry.key} must be a block of lists`, value.at)
+    throw new PolicySyntaxError(
+      `${draft.where}: ${entry.key} must be a block that maps parameter names to lists`,
+      value.at,
+    )
   }
   for (const parameter of value.entries) {
     const name = parameter.key.toLowerCase()
@@ -162,7 +164,8 @@ function readIgnored(draft: Draft, entry: SyntaxEntry): void {
 }
 
 function acceptSilently(): void {
-  // `comment` is for readers; `subscribe_event_types` narrows a capability that has no effect here.
+  // `comment` is only documentation, and `subscribe_event_types` restricts a capability that has no effect on this
+  // server.
 }
 
 function readTtl(entry: SyntaxEntry): number {
@@ -175,7 +178,7 @@ function readTtl(entry: SyntaxEntry): number {
 function readExpiration(draft: Draft, entry: SyntaxEntry): void {
   const instant = parseInstant(scalarText(entry.value) ?? '')
   if (instant === undefined) {
-    const wanted = 'write it as 2030-01-31T00:00:00Z or in unix seconds'
+    const wanted = 'expected a timestamp such as 2030-01-31T00:00:00Z, or Unix seconds'
     throw new PolicySyntaxError(`${draft.where}: invalid expiration time: ${wanted}`, entry.value.at)
   }
   draft.expiresAt = instant
@@ -190,10 +193,7 @@ function readPaginationLimit(draft: Draft, entry: SyntaxEntry): void {
 }
 
 function repeated(draft: Draft, entry: SyntaxEntry): PolicySyntaxError {
-  return new PolicySyntaxError(
-    `${draft.where}: ${quote(entry.key)} stands twice, again on line ${entry.at.line}`,
-    entry.at,
-  )
+  return new PolicySyntaxError(`${draft.where}: duplicate key ${quote(entry.key)} on line ${entry.at.line}`, entry.at)
 }
 
 function itemsOf(draft: Draft, entry: SyntaxEntry): readonly SyntaxNode[] {
@@ -233,7 +233,7 @@ function toJson(node: SyntaxNode): JsonValue {
   return object
 }
 
-/** HCL also writes hexadecimal, which JSON does not know. */
+/** Converts an HCL number to a JSON number. Unlike JSON, HCL allows hexadecimal. */
 function toJsonNumber(text: string): number | ExactNumber {
   const hexadecimal = /^(-?)(0[xX][0-9a-fA-F]+)$/.exec(text)
   if (hexadecimal !== null) return Number(hexadecimal[2]) * (hexadecimal[1] === '-' ? -1 : 1)

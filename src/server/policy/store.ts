@@ -1,14 +1,15 @@
 /**
- * Where ACL policies rest, and the compiled ACLs of those who hold them.
+ * Stores ACL policies and caches the ACLs compiled from them.
  *
- * Invariant: an edit or a deletion counts from the next request on, also for tokens that exist (S53): when `put` or
- * `delete` resolves, every later `acl` sees it. Names are compared without case and without blanks around them (S3).
+ * Invariant: an edit or deletion takes effect on the next request, including for existing tokens (S53). Once `put` or
+ * `delete` resolves, every later `acl` call sees the change. Names are compared ignoring case and surrounding
+ * whitespace (S3).
  *
- * What is stored, in a barrier view of its own:
+ * Storage layout, in a dedicated barrier view:
  *
  *     acl/<name, percent-encoded>  ->  { "version": 1, "text": "<the policy as written>" }
  *
- * The text is the truth; it is parsed again after a start. `root` and `response-wrapping` are never stored.
+ * Only the source is stored, and it is parsed again after a restart. `root` and `response-wrapping` are never stored.
  */
 import { LRUCache } from 'lru-cache'
 import { invalidRequest } from '../logical/errors.ts'
@@ -27,7 +28,7 @@ import { PolicySyntaxError } from './syntax-error.ts'
 import type { TemplateSubject } from './template.ts'
 import { parseRecord } from '../../base/json/index.ts'
 
-/** What lies in the store cannot be read as a policy. No request is decided by guessing what it said. */
+/** Thrown when a stored policy cannot be read. Requests that depend on the policy fail. */
 export class StoredPolicyError extends Error {
   readonly code = 'stored-policy'
 }
@@ -44,11 +45,11 @@ interface PolicyStoreOptions {
 }
 
 const PREFIX = 'acl/'
-/** Of the encoded name; keeps the storage key within what every storage takes. */
+/** The maximum length of an encoded policy name, so that the key fits in every storage backend. */
 const MAX_NAME_BYTES = 256
-/** Policies kept parsed, and ACLs kept compiled for callers without an entity. */
+/** The cache size for parsed policies, and for compiled ACLs of callers without an entity. */
 const MAX_KEPT = 1000
-/** ACLs kept for one entity: it comes with few sets of policies. */
+/** The ACL cache size per entity. An entity uses only a few sets of policies. */
 const MAX_KEPT_PER_SUBJECT = 16
 
 const FIXED: ReadonlyMap<string, StoredPolicy> = new Map([
@@ -56,7 +57,7 @@ const FIXED: ReadonlyMap<string, StoredPolicy> = new Map([
   [RESPONSE_WRAPPING_POLICY, { name: RESPONSE_WRAPPING_POLICY, text: RESPONSE_WRAPPING_POLICY_TEXT }],
 ])
 
-/** Remembered too: a token may name a policy that does not exist. */
+/** The cache marker for a missing policy. A token may refer to a policy that does not exist. */
 const NO_POLICY = 'none'
 
 const NOBODY = (): undefined => undefined
@@ -76,12 +77,12 @@ export class PolicyStore {
     this.#now = options.now
   }
 
-  /** Counts edits. Whoever keeps an `Acl` compares it and asks again when it has moved. */
+  /** Increases with every policy change. Code that caches an `Acl` must fetch it again when this value changes. */
   get generation(): number {
     return this.#generation
   }
 
-  /** At initialisation: writes `default` unless there is one. */
+  /** Writes the `default` policy if it does not exist. Called at initialisation. */
   async ensureDefault(): Promise<void> {
     if (this.get(DEFAULT_POLICY) === undefined) await this.put(DEFAULT_POLICY, DEFAULT_POLICY_TEXT)
   }
@@ -95,15 +96,16 @@ export class PolicyStore {
     return bytes === undefined ? undefined : { name: wanted, text: decodeStored(wanted, bytes) }
   }
 
-  /** Sorted; holds `root`, hides `response-wrapping`. */
+  /** Returns the sorted policy names, including `root` but not `response-wrapping`. */
   list(): string[] {
     const stored = this.#storage.list(PREFIX).map(decodeURIComponent)
     return [...stored, ROOT_POLICY].sort()
   }
 
   /**
-   * Checks and stores a policy. `text` is HCL, JSON, or the base64 of either. Resolves with warnings for the caller.
-   * @throws {LogicalError} 400 for a fixed policy, an empty text, or one that does not parse
+   * Validates and stores a policy. `text` is HCL or JSON, optionally base64-encoded. Resolves with warnings for the
+   * caller.
+   * @throws {LogicalError} 400 if the policy is `root` or `response-wrapping`, is empty, or cannot be parsed
    */
   async put(name: string, text: string): Promise<readonly string[]> {
     const target = normalizePolicyName(name)
@@ -119,7 +121,7 @@ export class PolicyStore {
   }
 
   /**
-   * No error when there is no such policy.
+   * Deletes a policy. Does nothing if the policy does not exist.
    * @throws {LogicalError} 400 for `root`, `response-wrapping` and `default`
    */
   async delete(name: string): Promise<void> {
@@ -133,10 +135,10 @@ export class PolicyStore {
   }
 
   /**
-   * The access rules of whoever holds these policies. A name without a policy grants nothing. Cheap for names and a
-   * subject that were asked for before; who the subject is, is asked only where a policy has templates.
-   * @throws {RootPolicyError} when `root` stands beside others
-   * @throws {StoredPolicyError} when one of them cannot be read
+   * Returns the cached ACL for a set of policy names, compiling it if needed. A policy that does not exist grants
+   * nothing. `subject` is called only if a policy contains templates.
+   * @throws {RootPolicyError} if `root` is combined with other policies
+   * @throws {StoredPolicyError} if one of the policies cannot be read
    */
   acl(names: readonly string[], subject: () => TemplateSubject | undefined = NOBODY): Acl {
     const key = cacheKey(names)
@@ -166,7 +168,7 @@ export class PolicyStore {
   #policies(names: readonly string[]): Policy[] {
     const policies: Policy[] = []
     for (const name of new Set(names.map(normalizePolicyName))) {
-      // Tokens carry `root` in this very form. Something that only looks like it never gives its power (S3).
+      // Root tokens have exactly `root`. A name that merely normalizes to `root` never grants root access (S3).
       if (name === ROOT_POLICY && !names.includes(ROOT_POLICY)) continue
       const policy = this.#policy(name)
       if (policy !== NO_POLICY) policies.push(policy)
@@ -191,14 +193,17 @@ export class PolicyStore {
   }
 }
 
-/** Lengths keep `["a", "b"]` apart from any single name. */
+/**
+ * Builds a cache key from policy names. Each name is prefixed with its length, so `["a", "b"]` cannot collide with a
+ * single name.
+ */
 function cacheKey(names: readonly string[]): string {
   let key = ''
   for (const name of names.toSorted()) key += `${name.length}:${name}`
   return key
 }
 
-/** `undefined` for a name that cannot be stored, so there is no such policy. */
+/** Returns the storage key for a policy name, or `undefined` if no policy can have that name. */
 function findKey(name: string): string | undefined {
   if (name === '' || name === '.' || name === '..' || !name.isWellFormed()) return undefined
   const key = encodeURIComponent(name)
@@ -208,11 +213,14 @@ function findKey(name: string): string | undefined {
 function requireKey(name: string): string {
   const key = findKey(name)
   if (key === undefined)
-    throw invalidRequest(`a policy name has 1 to ${MAX_NAME_BYTES} characters when percent-encoded`)
+    throw invalidRequest(`a policy name must be 1 to ${MAX_NAME_BYTES} characters long when percent-encoded`)
   return key
 }
 
-/** No policy that says anything consists of base64 characters alone, so the two forms cannot be confused. */
+/**
+ * Decodes the policy if it is base64. This is unambiguous, because a non-empty policy always contains characters
+ * outside base64.
+ */
 function decodeBase64(text: string): string {
   const compact = text.trim()
   if (compact === '' || compact.length % 4 !== 0 || !/^[A-Za-z0-9+/]+={0,2}$/.test(compact)) return text
@@ -232,7 +240,7 @@ function parseStored(stored: StoredPolicy): Policy {
   try {
     return parsePolicy(stored.name, stored.text)
   } catch (cause) {
-    throw new StoredPolicyError(`stored policy ${JSON.stringify(stored.name)} does not parse: write it again`, {
+    throw new StoredPolicyError(`cannot parse stored policy ${JSON.stringify(stored.name)}: write the policy again`, {
       cause,
     })
   }
@@ -241,5 +249,7 @@ function parseStored(stored: StoredPolicy): Policy {
 function decodeStored(name: string, bytes: Uint8Array): string {
   const { version, text } = parseRecord(Buffer.from(bytes).toString('utf8')) ?? {}
   if (version === 1 && typeof text === 'string') return text
-  throw new StoredPolicyError(`stored policy ${JSON.stringify(name)} is not of format version 1: write it again`)
+  throw new StoredPolicyError(
+    `stored policy ${JSON.stringify(name)} is not in format version 1: write the policy again`,
+  )
 }

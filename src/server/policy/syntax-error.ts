@@ -1,8 +1,8 @@
 import type { Position } from '../hcl/index.ts'
 
 /**
- * The text is no policy. The message is what clients get after `failed to parse policy: `; the place is in the fields,
- * and in the message where Vault puts it there too.
+ * Thrown when a policy cannot be parsed. Clients see the message after `failed to parse policy: `. The position is in
+ * `line` and `column`, and also in the message where Vault includes it.
  */
 export class PolicySyntaxError extends Error {
   readonly code = 'policy-syntax'
@@ -16,5 +16,5 @@ export class PolicySyntaxError extends Error {
   }
 }
 
-/** Bytes of one policy text. */
+/** The maximum size of a policy's source. */
 export const MAX_POLICY_BYTES = 1_048_576

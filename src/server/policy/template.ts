@@ -1,14 +1,17 @@
 /**
- * `{{…}}` in rule paths: who the caller is, written into the path.
+ * Policy templates: `{{…}}` in a rule path is replaced with a value from the caller's identity.
  *
- * A policy is kept unexpanded and expanded for one caller when an ACL is compiled. A path that cannot be resolved (no
- * entity, no such key, not a member of the group) is dropped, the other paths stay.
+ * Policies are stored unexpanded and are expanded per caller when an ACL is compiled. A path that cannot be resolved
+ * (no entity, unknown key, or not a member of the group) is dropped. The other paths still apply.
  *
- * Invariant (S6): a resolved value never widens a path. One that is empty or holds `*`, `+` or `/` drops the path.
- * There is no option to switch that off.
+ * Invariant (S6): a substituted value never broadens a path. If a value is empty or contains `*`, `+` or `/`, the path
+ * is dropped. This cannot be disabled.
  */
 
-/** An immutable picture of the caller. A change of the entity or its groups makes a new object: ACLs are cached by it. */
+/**
+ * An immutable snapshot of the caller's identity. It is the ACL cache key, so any change to the entity or its groups
+ * must create a new object.
+ */
 export interface TemplateSubject {
   readonly id: string
   readonly name: string
@@ -42,9 +45,9 @@ export class TemplateError extends Error {
 }
 
 /**
- * `undefined` for a path without braces. A well-formed selector that Vault does not know is accepted, as Vault does; it
- * resolves for nobody.
- * @throws {TemplateError} when the braces do not pair up.
+ * Parses a templated path, or returns `undefined` if the path has no template. As in Vault, an unknown but well-formed
+ * selector is accepted and never resolves.
+ * @throws {TemplateError} if the braces are unbalanced
  */
 export function parseTemplate(path: string): PathTemplate | undefined {
   if (!path.includes('{{') && !path.includes('}}')) return undefined
@@ -59,7 +62,7 @@ export function parseTemplate(path: string): PathTemplate | undefined {
   return { kind: 'template', parts }
 }
 
-/** The path for this caller, `undefined` when it must be dropped. */
+/** Expands a template for the caller. Returns `undefined` if the path must be dropped. */
 export function expandTemplate(template: PathTemplate, subject: TemplateSubject | undefined): string | undefined {
   if (subject === undefined) return undefined
   let path = ''
@@ -116,7 +119,7 @@ function groupSelector(text: string, identify: (group: TemplateGroup) => string)
   return (subject) => firstOf(subject.groups, (group) => identify(group) === name, read)
 }
 
-/** `id`, `name`, or a key of one of the maps. */
+/** Returns a function that reads `id`, `name` or a key from one of the maps. */
 function fieldReader<T extends { readonly id: string; readonly name: string }>(
   text: string,
   maps: readonly (readonly [prefix: string, read: (thing: T) => Readonly<Record<string, string>>])[],
@@ -139,7 +142,7 @@ function firstOf<T>(
   return thing === undefined ? undefined : read(thing)
 }
 
-/** Own keys only: `constructor` is an ordinary metadata key (S55). */
+/** Reads own keys only, so that `constructor` is an ordinary metadata key (S55). */
 function lookUp(map: Readonly<Record<string, string>>, key: string): string | undefined {
   return Object.hasOwn(map, key) ? map[key] : undefined
 }

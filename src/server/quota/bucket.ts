@@ -1,15 +1,15 @@
 /**
- * One limit, counted for each client by itself: a token bucket.
+ * A rate limiter with one token bucket per client.
  *
- * Pure but for the buckets it keeps: time is an argument. A clock that is set back gives nobody anything.
+ * The buckets are its only state, and the time is passed in. If the clock goes backwards, no tokens are added.
  */
 import { LRUCache } from 'lru-cache'
 
 export interface Limit {
-  /** Requests an interval; also how many may come at once, but never fewer than one. */
+  /** The number of requests per interval. This is also the burst size, with a minimum of one. */
   readonly rate: number
   readonly intervalSeconds: number
-  /** How long a client waits after it went over, beside the refilling. 0: no longer than that. */
+  /** How long a client is blocked after exceeding the limit. With 0, the client only waits for the bucket to refill. */
   readonly blockIntervalSeconds: number
 }
 
@@ -22,13 +22,18 @@ interface Bucket {
 
 export interface Taken {
   readonly allowed: boolean
-  /** Whole requests left now. */
+  /** The number of requests that the client can still make right now. */
   readonly remaining: number
-  /** Until the next request is allowed when refused, until the bucket is full when allowed. Whole seconds, rounded up. */
+  /**
+   * If the request was rejected, the time until the next one is allowed. Otherwise, the time until the bucket is full.
+   * Rounded up to whole seconds.
+   */
   readonly waitSeconds: number
 }
 
-/** Clients remembered for one limit. Beyond that the one unseen for longest starts anew. */
+/**
+ * The maximum number of clients tracked per limit. Beyond that, the least recently seen client's bucket is discarded.
+ */
 const MAX_CLIENTS = 100_000
 
 export class Limiter {
@@ -39,12 +44,12 @@ export class Limiter {
     this.#limit = limit
   }
 
-  /** Requests that may come at once. */
+  /** The burst size. */
   get capacity(): number {
     return Math.max(1, this.#limit.rate)
   }
 
-  /** Counts one request. `now` in unix milliseconds. */
+  /** Counts one request. `now` is in Unix milliseconds. */
   take(client: string, now: number): Taken {
     const bucket = this.#refilled(client, now)
     if (now < bucket.blockedUntil) return refused((bucket.blockedUntil - now) / 1000)

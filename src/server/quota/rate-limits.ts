@@ -1,12 +1,12 @@
 /**
- * Rate-limit quotas: which limit a request falls under, and whether it is still within it (S30).
+ * Rate-limit quotas: finds the rule that applies to a request and checks whether its limit is exceeded (S30).
  *
- * One rule counts, the most specific: an exact path, the longest path ending in `*`, the mount, then the one for
- * everything. The path asked about is the canonical one that policies and routing see, without the slash of a list, so
- * no way of writing it dodges a rule. Without rules a request costs nothing here.
+ * Only the most specific rule applies: an exact path, then the longest path ending in `*`, then the mount, then the
+ * global rule. Rules are matched against the canonical path that policies and routing use, without a list's trailing
+ * slash, so spelling a path differently cannot bypass a rule. With no rules, the check costs nothing.
  *
- * Rules are one stored document; counters live in memory and begin anew with the session or when a rule is written.
- * Not here: limits by role, which Vault has for logins.
+ * The rules are stored as one document. Counters are kept in memory, and are reset when the server is unsealed or their
+ * rule is rewritten. Vault's per-role login limits are not supported.
  */
 import { Turns } from '../../base/concurrency/index.ts'
 import { invalidRequest } from '../logical/index.ts'
@@ -15,18 +15,18 @@ import { type Limit, Limiter } from './bucket.ts'
 
 export interface RateLimitRule extends Limit {
   readonly name: string
-  /** `secret/`; empty for a rule about everything. */
+  /** The mount path, such as `secret/`. Empty for a global rule. */
   readonly mount: string
-  /** Below the mount; may end in `*`. Empty: the whole mount. */
+  /** The path under the mount, which may end in `*`. Empty for the whole mount. */
   readonly suffix: string
 }
 
 export interface RateLimitConfig {
-  /** Paths that no rule counts; may end in `*`. */
+  /** Paths that are exempt from all rate limits. Each may end in `*`. */
   readonly exemptPaths: readonly string[]
-  /** Whether refusals stand in the audit log. */
+  /** Whether rejected requests are written to the audit log. */
   readonly auditRefusals: boolean
-  /** Whether answers say how much is left. */
+  /** Whether responses include headers with the remaining quota. */
   readonly responseHeaders: boolean
 }
 
@@ -50,7 +50,7 @@ interface Counted {
   readonly limiter: Limiter
 }
 
-/** In the view that it is given. */
+/** The storage key of the document, relative to the storage view. */
 const KEY = 'rate-limits'
 const NOTHING: Document = {
   version: 1,
@@ -84,7 +84,10 @@ export class RateLimits {
     return this.#document.rules.find((rule) => rule.name === name)
   }
 
-  /** @throws {LogicalError} when another rule is about the same path */
+  /**
+   * Creates or replaces a rule.
+   * @throws {LogicalError} if another rule has the same path
+   */
   put(rule: RateLimitRule): Promise<void> {
     return this.#change((now) => {
       const others = now.rules.filter(({ name }) => name !== rule.name)
@@ -103,7 +106,7 @@ export class RateLimits {
     return this.#change((now) => ({ ...now, config: change(now.config) }))
   }
 
-  /** Rules of a mount go with it: to its new path, or away when `to` is `undefined`. */
+  /** Moves a mount's rules to its new path, or deletes them if `to` is `undefined`. */
   async mountMoved(from: string, to: string | undefined): Promise<void> {
     if (!this.#document.rules.some(({ mount }) => mount === from)) return
     await this.#change((now) => ({
@@ -114,14 +117,17 @@ export class RateLimits {
     }))
   }
 
-  /** Counts a request. `path` canonical, `client` an address without port, `now` in unix milliseconds. */
+  /**
+   * Counts a request. `path` is the canonical path, `client` is an address without a port, and `now` is in Unix
+   * milliseconds.
+   */
   take(path: string, client: string, now: number): Verdict {
     if (this.#counted.length === 0) return UNLIMITED
     const asked = path.endsWith('/') ? path.slice(0, -1) : path
     if (this.config.exemptPaths.some((exempt) => covers(exempt, asked))) return UNLIMITED
     const found = this.#counted.find(({ rule }) => applies(rule, asked))
     if (found === undefined) return UNLIMITED
-    // One client, whichever way its address is written.
+    // Treat an IPv4 address and its IPv4-mapped IPv6 form as the same client.
     const { allowed, remaining, waitSeconds } = found.limiter.take(client.replace(/^::ffff:/i, ''), now)
     const limit = Math.floor(found.limiter.capacity)
     return { kind: allowed ? 'within' : 'exceeded', limit, remaining, waitSeconds }
@@ -135,7 +141,7 @@ export class RateLimits {
     })
   }
 
-  /** Counters of rules that stay as they were go on. */
+  /** Switches to a new document. Unchanged rules keep their counters. */
   #take(document: Document): void {
     const before = this.#counted
     this.#document = document
@@ -145,7 +151,7 @@ export class RateLimits {
   }
 }
 
-/** As the API shows it. */
+/** Returns the rule's full path, as shown by the API. */
 export function rulePath({ mount, suffix }: Pick<RateLimitRule, 'mount' | 'suffix'>): string {
   return mount + suffix
 }
@@ -162,7 +168,10 @@ function covers(pattern: string, path: string): boolean {
   return path === (pattern.endsWith('/') ? pattern.slice(0, -1) : pattern)
 }
 
-/** Exact paths first, then patterns, then mounts, then everything; among equals the longer path. */
+/**
+ * Sorts exact paths first, then patterns, then mounts, then the global rule. Within each group, longer paths come
+ * first.
+ */
 function bySpecificity(a: RateLimitRule, b: RateLimitRule): number {
   return rank(a) - rank(b) || rulePath(b).length - rulePath(a).length
 }

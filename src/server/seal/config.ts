@@ -1,10 +1,10 @@
 /**
- * How the store is sealed. In clear, for it is needed before there is any key:
+ * The store's seal configuration. It is stored in plaintext, because it is needed before any key is available:
  *
  *     core/seal-config    {"version":1,"type":"shamir","secret_shares":5,"secret_threshold":3,"nonce":"","storeId":"<uuid>"}
  *
- * A store is initialised when this entry is there; it is written last, or in one commit with all the rest. Whoever
- * changes it can keep the store from being unsealed and learns nothing: the shares alone decide.
+ * A store counts as initialised once this entry exists, so it is written last or in the same commit as everything else.
+ * Tampering with it can prevent unsealing but reveals nothing, because only the shares can unseal the store.
  */
 import { parseRecord } from '../../base/json/index.ts'
 import { invalidRequest } from '../logical/index.ts'
@@ -20,7 +20,10 @@ export interface SealConfig {
 const VERSION = 1
 const MAX_SHARES = 255
 
-/** @throws {LogicalError} 400 with Vault's texts */
+/**
+ * Validates the share count and threshold.
+ * @throws {LogicalError} 400 with Vault's error messages
+ */
 export function checkShares(
   { shares, threshold }: Pick<SealConfig, 'shares' | 'threshold'>,
   what = 'seal configuration',
@@ -45,7 +48,7 @@ export function encodeSealConfig({ shares, threshold, storeId }: SealConfig): Ui
   return Buffer.from(JSON.stringify(stored))
 }
 
-/** Whether a later Plenum wrote it. */
+/** Returns true if the configuration was written by a newer version of Plenum. */
 export function isNewerSealConfig(bytes: Uint8Array): boolean {
   const version = parseRecord(Buffer.from(bytes).toString('utf8'))?.['version']
   return typeof version === 'number' && version > VERSION

@@ -1,12 +1,13 @@
 /**
- * The unseal key in a file of its own, so that a server can unseal itself. Lower protection than shares in several hands:
- * whoever reads this file and the store reads everything. It belongs outside the store's folder.
+ * Stores the unseal key in a file, so that a server can unseal itself. This is weaker than splitting the key among
+ * several people: anyone who can read both this file and the store can read every secret. Keep the file outside the
+ * store's folder.
  *
  *     {"format":"plenum-unseal-key","version":1,"store":"<uuid>","key":"<64 hexadecimal digits>"}
  *
- * Invariant: the file is its owner's alone (0600), appears whole or not at all, and a key that is there is never
- * overwritten. Key bytes stay in Buffers: the digits are read and written byte by byte, and blanked before the rest
- * becomes text.
+ * Invariant: the file is accessible only to its owner (0600), is created atomically, and is never overwritten. The key
+ * exists only in Buffers: its digits are read and written byte by byte, and are zeroed before the rest of the file is
+ * converted to a string.
  */
 import { timingSafeEqual } from 'node:crypto'
 import {
@@ -30,9 +31,9 @@ import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type KeyFileErrorCode =
   | 'key-file-missing'
-  /** The key of another store, or another key of this one. */
+  /** The file contains the key of another store, or a different key for this store. */
   | 'key-file-wrong-store'
-  /** Others than its owner can read it, or the owner is somebody else. */
+  /** The file is accessible to other users or is owned by another user. */
   | 'key-file-unsafe'
   | 'key-file-corrupt'
   | 'key-file-unreadable'
@@ -50,8 +51,8 @@ const ZERO = 0x30
 const QUOTE = 0x22
 
 /**
- * Writes the key, in a folder that is made (0700) if it is not there. No effect when this very key is there already.
- * @throws {KeyFileError} when another one is there
+ * Writes the key file, creating its folder (0700) if needed. Does nothing if the file already contains the same key.
+ * @throws {KeyFileError} if the file contains a different key
  */
 export function writeKeyFile(path: string, key: Buffer, storeId: string): void {
   const bytes = encode(key, storeId)
@@ -68,17 +69,17 @@ export function writeKeyFile(path: string, key: Buffer, storeId: string): void {
   if (!same) throw wrongStore(path)
 }
 
-/** The caller overwrites the key when it has served. @throws {KeyFileError} */
+/** Reads the key from a key file. The caller must zero the key after use. @throws {KeyFileError} */
 export function readKeyFile(path: string, storeId: string): Buffer {
   const bytes = readPrivate(path)
   const key = takeKey(bytes)
-  // Only blanks are left where the key was.
+  // The key's digits have been zeroed, so it is safe to convert the bytes to a string.
   const value = parseRecord(bytes.toString('utf8'))
   if (key === undefined || value === undefined || value['format'] !== FORMAT || value['version'] !== VERSION) {
     bytes.fill(0)
     throw new KeyFileError(
       'key-file-corrupt',
-      `${path} is not a key file of this Plenum: put back the one that was written for this store`,
+      `${path} is not a valid key file for this version of Plenum: restore the key file that was created for this store`,
     )
   }
   if (value['store'] === storeId) return key
@@ -89,7 +90,7 @@ export function readKeyFile(path: string, storeId: string): Buffer {
 function wrongStore(path: string): KeyFileError {
   return new KeyFileError(
     'key-file-wrong-store',
-    `${path} holds the key of another store: name the right file, or move this one away`,
+    `${path} contains the key of a different store: specify the correct key file, or move this file elsewhere`,
   )
 }
 
@@ -106,7 +107,7 @@ function encode(key: Buffer, storeId: string): Buffer {
   return bytes
 }
 
-/** The bytes of the key; their digits in `bytes` become zeros. */
+/** Extracts the key and overwrites its digits in `bytes` with zeros. */
 function takeKey(bytes: Buffer): Buffer | undefined {
   const field = bytes.indexOf(KEY_FIELD)
   const open = field === -1 ? -1 : bytes.indexOf(QUOTE, field + KEY_FIELD.length)
@@ -138,7 +139,7 @@ function hexValue(digit: number): number | undefined {
   return lower >= 0x61 && lower <= 0x66 ? lower - 0x61 + 10 : undefined
 }
 
-/** False when there is a file already. */
+/** Creates the file atomically. Returns false if it already exists. */
 function writeNew(path: string, bytes: Buffer): boolean {
   const folder = dirname(path)
   mkdirSync(folder, { recursive: true, mode: 0o700 })
@@ -171,7 +172,7 @@ function readPrivate(path: string): Buffer {
     if ((mode & OTHERS) !== 0 || (self !== undefined && uid !== self)) {
       throw new KeyFileError(
         'key-file-unsafe',
-        `${path} can be read by others than its owner, or belongs to another user: make it yours alone with chmod 600 (and chown)`,
+        `${path} is accessible to other users or is owned by another user: run chmod 600 on it (and chown if needed)`,
       )
     }
     const bytes = Buffer.alloc(size)
@@ -187,9 +188,13 @@ function openForReading(path: string): number {
     return openSync(path, 'r')
   } catch (cause) {
     if (codeOf(cause) === 'ENOENT') {
-      throw new KeyFileError('key-file-missing', `there is no key file ${path}: put it back, or unseal with the key`, {
-        cause,
-      })
+      throw new KeyFileError(
+        'key-file-missing',
+        `key file ${path} not found: restore the file, or unseal the store manually with the key`,
+        {
+          cause,
+        },
+      )
     }
     throw new KeyFileError('key-file-unreadable', `cannot read the key file ${path}: ${textOf(cause)}`, { cause })
   }

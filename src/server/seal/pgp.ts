@@ -1,23 +1,22 @@
 /**
- * Shares and root tokens for the holders of PGP keys: what is answered is of use to nobody else.
+ * Encrypts key shares and root tokens with PGP, so that only the key's holder can use the response.
  *
- * Invariant: a recipient is a public key that could take a message when it was read: alone in its text, in force,
- * neither revoked nor for signatures only. What is encrypted is bytes, overwritten when they have served; no refusal
- * repeats a key.
+ * Invariant: every recipient is a single public key that could encrypt when it was read: not expired, not revoked and
+ * not signing-only. The plaintext is passed as bytes and zeroed after use. Error messages never include a key.
  *
- * OpenPGP itself is the package `openpgp`, an optional dependency (LGPL) that is loaded when the first key comes. Its own
- * copies of the bytes are out of reach.
+ * The OpenPGP implementation is the optional `openpgp` package (LGPL), which is loaded on first use. Its internal
+ * copies of the plaintext cannot be zeroed.
  *
- * Not here: private keys, decryption.
+ * Private keys and decryption are not supported.
  */
 import { invalidRequest } from '../logical/index.ts'
 
 export interface PgpRecipient {
-  /** Of the primary key: hexadecimal, in lower case. */
+  /** The fingerprint of the primary key, in lower-case hexadecimal. */
   readonly fingerprint: string
   /**
-   * A binary OpenPGP message. Takes the bytes over and overwrites them.
-   * @throws {LogicalError} 400 when the key cannot take it, because it ran out meanwhile
+   * Encrypts `plain` into a binary OpenPGP message, then zeroes `plain`.
+   * @throws {LogicalError} 400 if the key has expired since it was read
    */
   encrypt(plain: Buffer): Promise<Buffer>
 }
@@ -25,13 +24,16 @@ export interface PgpRecipient {
 export interface PgpReadingOptions {
   /** Unix milliseconds. */
   readonly now: () => number
-  /** What the refusal of a key begins with. Default: nothing. */
+  /** A prefix for error messages about invalid keys. Default: none. */
   readonly prefix?: string
-  /** @throws when the package is not installed */
+  /**
+   * Loads the `openpgp` package.
+   * @throws if the package is not installed
+   */
   readonly load?: () => Promise<OpenPgp>
 }
 
-/** What is used of the package. */
+/** The parts of the `openpgp` package that this file uses. */
 export interface OpenPgp {
   readKeys(
     options: { readonly binaryKeys: Uint8Array } | { readonly armoredKeys: string },
@@ -42,18 +44,19 @@ export interface OpenPgp {
 interface OpenPgpKey {
   isPrivate(): boolean
   getFingerprint(): string
-  /** Rejects when no key of it may encrypt at that time. */
+  /** Rejects if neither the primary key nor a subkey can encrypt at `date`. */
   getEncryptionKey(keyId: undefined, date: Date): Promise<unknown>
 }
 
-/** In characters. A key with the signatures of hundreds of people has less. */
+/** The maximum key length, in characters. Even a key with hundreds of signatures is shorter. */
 const MAX_KEY_LENGTH = 1024 * 1024
 const ARMOR = /^\s*-----BEGIN PGP /
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/
 
 /**
- * One recipient a text, in their order: base64 of a binary public key, as Vault's command line sends it, or armoured.
- * @throws {LogicalError} 400 for a text that is no such key, and when the package is not installed
+ * Parses each string into a recipient, in order. A key can be ASCII-armoured, or base64-encoded binary as the Vault CLI
+ * sends it.
+ * @throws {LogicalError} 400 if a string is not a usable public key, or if `openpgp` is not installed
  */
 export async function readPgpKeys(
   texts: readonly string[],
@@ -63,7 +66,7 @@ export async function readPgpKeys(
   const openPgp = await requireOpenPgp(load)
   const recipients: PgpRecipient[] = []
   for (const [at, text] of texts.entries()) {
-    const which = texts.length === 1 ? 'it' : `key ${at + 1} of ${texts.length}`
+    const which = texts.length === 1 ? 'the key' : `key ${at + 1} of ${texts.length}`
     // The same key may be given for several shares.
     const key = await readKey(text, { which, prefix, openPgp, date: new Date(now()) })
     recipients.push({
@@ -72,7 +75,7 @@ export async function readPgpKeys(
         try {
           return Buffer.from(await openPgp.encryptBytes(plain, key, new Date(now())))
         } catch (cause) {
-          throw refusal('error encrypting with the given PGP key', which, 'cannot take a message any more', cause)
+          throw refusal('error encrypting with the given PGP key', which, 'can no longer be used for encryption', cause)
         } finally {
           plain.fill(0)
         }
@@ -82,7 +85,7 @@ export async function readPgpKeys(
   return recipients
 }
 
-/** The digits of the bytes, as bytes: what Vault encrypts of a share. */
+/** Returns the hex encoding of the bytes as a Buffer. Vault encrypts shares in this form. */
 export function hexDigits(bytes: Uint8Array): Buffer {
   const digits = Buffer.alloc(bytes.length * 2)
   for (const [at, byte] of bytes.entries()) {
@@ -92,13 +95,14 @@ export function hexDigits(bytes: Uint8Array): Buffer {
   return digits
 }
 
-/** Each share for its recipient, as Vault does: its digits, encrypted. Overwrites the shares. */
+/** Hex-encodes each share and encrypts it for its recipient, as Vault does. Zeroes the shares. */
 export async function encryptShares(
   shares: readonly Buffer[],
   recipients: readonly PgpRecipient[],
 ): Promise<readonly Buffer[]> {
   try {
-    if (shares.length !== recipients.length) throw new Error('not as many PGP keys as shares')
+    if (shares.length !== recipients.length)
+      throw new Error('the number of PGP keys does not match the number of shares')
     return await Promise.all(
       recipients.map((recipient, at) => recipient.encrypt(hexDigits(shares[at] ?? Buffer.alloc(0)))),
     )
@@ -108,7 +112,7 @@ export async function encryptShares(
 }
 
 interface Reading {
-  /** Which key, in the words of a refusal. */
+  /** How error messages refer to this key. */
   readonly which: string
   readonly prefix: string
   readonly openPgp: OpenPgp
@@ -122,21 +126,22 @@ async function readKey(text: string, { which, prefix, openPgp, date }: Reading):
   const armored = ARMOR.test(text)
   const base64 = armored ? '' : text.replaceAll(/\s/g, '')
   if (!armored && (base64 === '' || !BASE64.test(base64)))
-    throw refusal(decoding, which, 'is neither base64 of a binary public key nor an armoured one')
+    throw refusal(decoding, which, 'is neither a base64-encoded nor an ASCII-armoured public key')
   let keys: readonly OpenPgpKey[]
   try {
     keys = await openPgp.readKeys(armored ? { armoredKeys: text } : { binaryKeys: Buffer.from(base64, 'base64') })
   } catch (cause) {
-    throw refusal(parsing, which, 'holds no OpenPGP public key', cause)
+    throw refusal(parsing, which, 'does not contain an OpenPGP public key', cause)
   }
   const [key, another] = keys
-  if (key === undefined) throw refusal(parsing, which, 'holds no OpenPGP public key')
-  if (another !== undefined) throw refusal(parsing, which, 'holds several keys: export one alone')
-  if (key.isPrivate()) throw refusal(parsing, which, 'is a private key: give its public one, and keep this to yourself')
+  if (key === undefined) throw refusal(parsing, which, 'does not contain an OpenPGP public key')
+  if (another !== undefined) throw refusal(parsing, which, 'contains multiple keys: export a single key')
+  if (key.isPrivate())
+    throw refusal(parsing, which, 'is a private key: pass the public key instead, and keep the private key secret')
   try {
     await key.getEncryptionKey(undefined, date)
   } catch (cause) {
-    throw refusal(parsing, which, 'cannot encrypt: it has expired, is revoked, or is for signatures only', cause)
+    throw refusal(parsing, which, 'cannot be used for encryption: it is expired, revoked or signing-only', cause)
   }
   return key
 }
@@ -146,7 +151,7 @@ async function requireOpenPgp(load: () => Promise<OpenPgp>): Promise<OpenPgp> {
     return await load()
   } catch (cause) {
     throw invalidRequest(
-      'encrypting with PGP needs the npm package openpgp 6, which Plenum brings as an optional dependency and which is not installed here: run `npm install openpgp@6` where the server is installed, start the server anew, and ask again',
+      'PGP encryption requires the optional npm package openpgp 6, which is not installed: run `npm install openpgp@6` where the server is installed, restart the server and try again',
       { cause },
     )
   }

@@ -1,9 +1,9 @@
 /**
- * Shares given one after another until there are enough: to unseal, to rekey, to verify new shares, to make a root token.
+ * Collects key shares until the threshold is reached. Used to unseal, rekey, verify new shares and generate a root
+ * token.
  *
- * Invariant: a share counts once, whatever tells it from another is compared in constant time, and its bytes are
- * overwritten when it has served or is dropped. Whether the shares are right is for the caller to find out: too few or
- * wrong ones combine to a wrong key.
+ * Invariant: each share counts once, shares are compared in constant time, and a share is zeroed once it is used or
+ * discarded. The caller must verify the combined key, because too few or wrong shares combine into a wrong key.
  */
 import { timingSafeEqual } from 'node:crypto'
 import { combineShares } from './shares.ts'
@@ -11,12 +11,12 @@ import { combineShares } from './shares.ts'
 export class Quorum {
   #given: Buffer[] = []
 
-  /** Shares given so far. */
+  /** The number of shares submitted so far. */
   get progress(): number {
     return this.#given.length
   }
 
-  /** Takes the share over. False when it has been given before. */
+  /** Adds a share and takes ownership of its buffer. Returns false if the share was already submitted. */
   add(share: Buffer): boolean {
     const known = this.#given.filter((other) => other.length === share.length && timingSafeEqual(other, share))
     if (known.length > 0) {
@@ -28,8 +28,8 @@ export class Quorum {
   }
 
   /**
-   * The key they make, `undefined` when they do not belong together; the caller overwrites it. The shares are gone at
-   * once, so that whoever comes meanwhile begins anew.
+   * Combines the shares into a key, which the caller must zero. Returns `undefined` if the shares are incompatible. The
+   * quorum is emptied immediately, so a share submitted in the meantime starts a new round.
    */
   async combine(): Promise<Buffer | undefined> {
     const shares = this.#given

@@ -1,13 +1,15 @@
 /**
- * Rekeying: a quorum of the shares makes new ones, and a new root key with them. One at a time.
+ * Rekeying: a quorum of the current shares generates new shares and a new root key. Only one rekey can run at a time.
  *
- * Invariant: the old shares open the store until the moment the new ones do. With verification that moment comes only
- * when a quorum of the new shares has been given back; without it, when the last old share is given, and whoever loses
- * that answer has no shares at all, unless a backup was asked for: that is stored before. A backup holds shares for
- * PGP keys alone. The new seal key waits in memory alone and is overwritten when it has served, when the rekey is
- * cancelled, and by sealing. Nonces tell one rekey from another and are no secret.
+ * Invariant: the old shares unseal the store until the moment the new ones do. With verification, the switch happens
+ * once a quorum of the new shares has been submitted. Without verification, it happens when the last old share is
+ * submitted, so losing that response means losing all shares, unless a backup was requested. The backup is stored
+ * before the switch and contains only PGP-encrypted shares.
  *
- * Not here: who may ask (the pipeline), OpenPGP (`pgp.ts`).
+ * The new seal key is kept only in memory, and is zeroed after use, on cancellation and on sealing. Nonces identify a
+ * rekey and are not secret.
+ *
+ * Authorization is handled by the pipeline, and OpenPGP by `pgp.ts`.
  */
 import { timingSafeEqual } from 'node:crypto'
 import { keySpace } from '../barrier/index.ts'
@@ -21,37 +23,37 @@ import { uuid } from './uuid.ts'
 
 export interface RekeyStatus extends Split {
   readonly started: boolean
-  /** Empty, as `shares` and `threshold` are 0, while none is under way. */
+  /** Empty if no rekey is in progress, in which case `shares` and `threshold` are 0. */
   readonly nonce: string
   readonly progress: number
-  /** Of today's shares. */
+  /** How many of the current shares are required. */
   readonly required: number
   readonly verificationRequired: boolean
-  /** Empty until the new shares are made. */
+  /** Empty until the new shares have been generated. */
   readonly verificationNonce: string
-  /** Of the keys that the new shares are for, one a share; `undefined` when they are answered in clear. */
+  /** The fingerprint of each new share's PGP key. `undefined` if the shares are returned in plaintext. */
   readonly pgpFingerprints: readonly string[] | undefined
   readonly backup: boolean
 }
 
-/** New shares for the holders of PGP keys. */
+/** Options for encrypting the new shares with PGP keys. */
 export interface PgpDelivery {
-  /** One a share. */
+  /** One recipient per share. */
   readonly recipients: readonly PgpRecipient[]
-  /** Whether the encrypted shares are kept as well. */
+  /** Whether to also store a backup of the encrypted shares. */
   readonly backup: boolean
 }
 
-/** The encrypted shares of the last rekey that kept them. */
+/** The encrypted shares from the most recent rekey that requested a backup. */
 export interface ShareBackup {
   readonly nonce: string
-  /** By fingerprint; in hexadecimal. */
+  /** The hex-encoded encrypted shares, by key fingerprint. */
   readonly keys: Readonly<Record<string, readonly string[]>>
 }
 
 export type RekeyStep =
   | { readonly kind: 'progress'; readonly status: RekeyStatus }
-  /** The new shares, encrypted where PGP keys were given. The caller overwrites them when they have served. */
+  /** The new shares, encrypted if PGP keys were provided. The caller must zero them after use. */
   | ({
       readonly kind: 'complete'
       readonly nonce: string
@@ -69,18 +71,18 @@ export type VerificationStep =
   | { readonly kind: 'progress'; readonly status: VerificationStatus }
   | { readonly kind: 'complete'; readonly nonce: string }
 
-/** Every method throws a `LogicalError` of 400 with Vault's text for what a client does wrong. */
+/** The rekey operations. On a client error, each method throws a 400 `LogicalError` with Vault's message. */
 export interface Rekey {
   status(): RekeyStatus
   start(options: Split & { readonly verify: boolean; readonly pgp?: PgpDelivery | undefined }): RekeyStatus
-  /** No error when none is under way. */
+  /** Cancels the rekey. Does nothing if no rekey is in progress. */
   cancel(): void
-  /** One of today's shares, in hex or base64. */
+  /** Submits one of the current shares, in hex or base64. */
   submit(text: string, nonce: string): Promise<RekeyStep>
   verification(): VerificationStatus
-  /** One of the new shares. */
+  /** Submits one of the new shares for verification. */
   verify(text: string, nonce: string): Promise<VerificationStep>
-  /** Begins the verification anew, under another nonce. */
+  /** Restarts the verification with a new nonce. */
   restartVerification(): VerificationStatus
 }
 
@@ -89,7 +91,7 @@ interface Attempt extends Split {
   readonly verify: boolean
   readonly pgp: PgpDelivery | undefined
   readonly given: Quorum
-  /** The seal key that waits for its shares to be given back. */
+  /** The new seal key, while its shares await verification. */
   pending: Pending | undefined
 }
 
@@ -104,7 +106,7 @@ const KEY_BYTES = 32
 export interface RekeyOptions {
   readonly seal: Seal
   readonly random: (bytes: number) => Buffer
-  /** Resolves once it is stored; it replaces the one before. */
+  /** Stores the backup, replacing any previous one. */
   readonly keepBackup: (backup: ShareBackup) => Promise<void>
 }
 
@@ -139,7 +141,10 @@ export function createRekey({ seal, random, keepBackup }: RekeyOptions): Rekey {
     attempt = undefined
   }
 
-  /** @throws when it was cancelled, sealed, or completed by others while shares were combined */
+  /**
+   * Throws if the rekey was cancelled, was completed by another request, or the store was sealed while the shares were
+   * being combined.
+   */
   function requireCurrent(current: Attempt, pending: Pending | undefined): void {
     if (attempt !== current || current.pending !== pending) throw invalidRequest('no barrier rekey in progress')
   }
@@ -168,7 +173,7 @@ export function createRekey({ seal, random, keepBackup }: RekeyOptions): Rekey {
         key.copy(current.pending.key)
         return { kind: 'complete', nonce, keys, verificationNonce: current.pending.nonce, ...delivered(pgp) }
       }
-      // Taken away first: of two quorums that are complete at the same time, one changes the key.
+      // Clear the attempt first, so that only one of two concurrently completed quorums changes the key.
       attempt = undefined
       await seal.changeSealKey(key, { shares, threshold })
       return { kind: 'complete', nonce, keys, verificationNonce: '', ...delivered(pgp) }

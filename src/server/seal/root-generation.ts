@@ -1,11 +1,11 @@
 /**
- * A new root token for a quorum of the shares (`sys/generate-root`). One attempt at a time.
+ * Generates a new root token from a quorum of key shares (`sys/generate-root`). Only one attempt can run at a time.
  *
- * Invariant: the token is made once per attempt, after the shares have proved to be this store's, and leaves here only
- * XORed with a one-time password of its own length, or encrypted for one PGP key: who sees the answer alone learns
- * nothing. The password, bytes in a Buffer, is overwritten with the attempt's end.
+ * Invariant: the token is created once per attempt, after the shares have been verified. It is only ever returned XORed
+ * with a one-time password (OTP) of the same length or encrypted for one PGP key, so the response alone reveals
+ * nothing. The OTP is kept in a Buffer and zeroed when the attempt ends.
  *
- * Not here: who may ask (the pipeline), OpenPGP (`pgp.ts`).
+ * Authorization is handled by the pipeline, and OpenPGP by `pgp.ts`.
  */
 import { invalidRequest } from '../logical/index.ts'
 import type { PgpRecipient } from './pgp.ts'
@@ -16,34 +16,35 @@ import { uuid } from './uuid.ts'
 
 export interface RootGenerationStatus {
   readonly started: boolean
-  /** Empty while none is under way. */
+  /** Empty if no attempt is in progress. */
   readonly nonce: string
   readonly progress: number
   readonly required: number
-  /** What a password must have: as many bytes as a token. */
+  /** The required length of the one-time password, which equals a token's length in bytes. */
   readonly otpLength: number
-  /** Of the key that the token is for; empty for a password. */
+  /** The fingerprint of the PGP key that the token is encrypted for. Empty if a one-time password is used. */
   readonly pgpFingerprint: string
 }
 
 export interface RootGenerationStep extends RootGenerationStatus {
   readonly complete: boolean
   /**
-   * The token XOR the password, base64 without padding, or an OpenPGP message, base64 with it; empty until it is complete.
+   * The token XORed with the one-time password (unpadded base64), or an OpenPGP message (padded base64). Empty until
+   * the attempt is complete.
    */
   readonly encodedToken: string
 }
 
-/** Every method throws a `LogicalError` of 400 with Vault's text for what a client does wrong. */
+/** The root generation operations. On a client error, each method throws a 400 `LogicalError` with Vault's message. */
 export interface RootGeneration {
   status(): RootGenerationStatus
-  /** Without a password of the caller's one is made, and answered this once. */
+  /** Starts an attempt. If no one-time password is passed, one is generated and returned only by this call. */
   start(otp: string | undefined): RootGenerationStatus & { readonly otp: string }
-  /** The token is encrypted for this key instead. */
+  /** Starts an attempt whose token is encrypted for a PGP key instead of with a one-time password. */
   startFor(recipient: PgpRecipient): RootGenerationStatus
-  /** No error when none is under way. */
+  /** Cancels the attempt. Does nothing if no attempt is in progress. */
   cancel(): void
-  /** One share, in hex or base64. */
+  /** Submits one share, in hex or base64. */
   submit(text: string, nonce: string): Promise<RootGenerationStep>
 }
 
@@ -51,13 +52,13 @@ export interface RootGenerationOptions {
   readonly seal: Seal
   readonly random: (bytes: number) => Buffer
   readonly otpLength: number
-  /** As many characters of one byte each. */
+  /** Generates a one-time password of `otpLength` single-byte characters. */
   readonly newOtp: () => string
-  /** A root token of `otpLength` bytes. */
+  /** Creates a root token of `otpLength` bytes. */
   readonly createRoot: () => Promise<string>
 }
 
-/** How the token leaves. */
+/** How the token is protected in the response. */
 type Cover = { readonly kind: 'otp'; readonly otp: Buffer } | { readonly kind: 'pgp'; readonly recipient: PgpRecipient }
 
 interface Attempt {
@@ -90,7 +91,8 @@ export function createRootGeneration(options: RootGenerationOptions): RootGenera
   async function finish({ nonce, cover, given }: Attempt): Promise<RootGenerationStep> {
     const key = await given.combine()
     try {
-      // Cancelled or sealed while the shares were combined, or another quorum was faster.
+      // While the shares were being combined, the attempt may have been cancelled or completed by another request, or
+      // the store sealed.
       if (attempt?.nonce !== nonce) throw invalidRequest('no root generation in progress')
       if (key === undefined || !seal.isKey(key))
         throw invalidRequest('root generation aborted: unable to authenticate: invalid key')
@@ -100,7 +102,7 @@ export function createRootGeneration(options: RootGenerationOptions): RootGenera
     const { required, pgpFingerprint } = status()
     attempt = undefined
     try {
-      // A key that ran out meanwhile must not leave a token behind that nobody has.
+      // Test the PGP key first. If it has expired, creating the token would leave a root token that no one received.
       if (cover.kind === 'pgp') await cover.recipient.encrypt(Buffer.alloc(otpLength))
       const encodedToken = await encode(await createRoot(), cover)
       const done = { started: true, nonce, progress: required, required, otpLength, pgpFingerprint }

@@ -1,17 +1,20 @@
 /**
- * The seal: who may unseal the store.
+ * The seal, which controls who can unseal the store.
  *
  *     shares  ->  seal key  ->  root key, at core/hsm/barrier-unseal-keys  ->  keyring, see the barrier
  *
- * The root key is stored in the barrier's layout under the seal key, bound to the store's id, so the record of another
- * store does not open here.
+ * The root key is encrypted with the seal key in the barrier's format and bound to the store ID, so a record copied
+ * from another store cannot be decrypted.
  *
- * Invariant: initialisation is complete or has not happened; its last write is `core/seal-config`. A change of the seal
- * key changes the root key with it, in one commit: before it the old shares open the store, after it the new ones alone.
- * Keys and shares live in Buffers that are overwritten as soon as they have served (a share that comes over HTTP has been
- * text before, and that is out of reach); progress is dropped by a wrong combination, a reset, a success and by sealing.
+ * Invariants:
+ * - Initialisation is all or nothing. Its last write is `core/seal-config`.
+ * - Changing the seal key also changes the root key, in one commit. Before that commit only the old shares unseal the
+ *   store, and after it only the new ones do.
+ * - Keys and shares are kept in Buffers and zeroed right after use. A share received over HTTP also existed as a
+ *   string, which cannot be zeroed.
+ * - Unseal progress is discarded on a wrong key, a reset, a successful unseal and sealing.
  *
- * Not here: who may change the seal key and how (`rekey.ts`), recovery keys, seals other than Shamir's.
+ * `rekey.ts` controls who may change the seal key and how. Recovery keys and seals other than Shamir are not supported.
  */
 import { timingSafeEqual } from 'node:crypto'
 import { type Barrier, decryptSealed, encryptSealed } from '../barrier/index.ts'
@@ -36,49 +39,59 @@ export interface SealStatus {
   /** 0 while uninitialised. */
   readonly threshold: number
   readonly shares: number
-  /** Shares given so far. */
+  /** The number of shares submitted so far. */
   readonly progress: number
-  /** Of this attempt to unseal; empty when no share has been given. */
+  /** The nonce of the current unseal attempt. Empty if no share has been submitted. */
   readonly nonce: string
   /** Empty while uninitialised. */
   readonly storeId: string
 }
 
-/** How many shares there are, and how many of them make the key. */
+/** The total number of shares, and how many are needed to reconstruct the key. */
 export type Split = Pick<SealConfig, 'shares' | 'threshold'>
 
 export interface Seal {
   status(): SealStatus
   /**
-   * Makes a new seal and keyring. Stays sealed. The caller overwrites the keys when they have served.
-   * @throws {LogicalError} 400 with Vault's texts
+   * Creates a new seal and keyring. The store stays sealed. The caller must zero the keys after use.
+   * @throws {LogicalError} 400 with Vault's error messages
    */
   init(options: {
     readonly shares: number
     readonly threshold: number
   }): Promise<{ readonly keys: readonly Buffer[]; readonly rootKey: Buffer }>
-  /** One share, in hex or base64; the last one that is needed unseals. @throws {LogicalError} 400 with Vault's texts */
+  /**
+   * Submits one share, in hex or base64, and unseals once the threshold is reached.
+   * @throws {LogicalError} 400 with Vault's error messages
+   */
   submitUnsealKey(text: string): Promise<SealStatus>
   resetUnseal(): SealStatus
-  /** The whole seal key, which is the only share where there is one. @throws {LogicalError} 400 when it is another one */
+  /**
+   * Unseals with the complete seal key. If there is only one share, that share is the key.
+   * @throws {LogicalError} 400 if the key is wrong
+   */
   unsealWithKey(key: Buffer): Promise<void>
-  /** @throws {LogicalError} 400 when it is not the seal key of this store */
+  /** @throws {LogicalError} 400 if `key` is not this store's seal key */
   verifyKey(key: Buffer): void
-  /** Whether it is the seal key of this store. @throws {LogicalError} 400 while uninitialised */
+  /**
+   * Returns true if `key` is this store's seal key.
+   * @throws {LogicalError} 400 if the store is not initialised
+   */
   isKey(key: Buffer): boolean
   /**
-   * Another seal key, of which this takes no copy, and another root key under it. The barrier must be unsealed.
-   * @throws {LogicalError} 400 with Vault's texts
+   * Replaces the seal key and generates a new root key. No copy of `key` is kept. The barrier must be unsealed.
+   * @throws {LogicalError} 400 with Vault's error messages
    */
   changeSealKey(key: Buffer, split: Split): Promise<void>
-  /** Seals the barrier and forgets the shares given so far. */
+  /** Seals the barrier and discards the shares submitted so far. */
   sealNow(): void
   /**
-   * Who can unseal another content of the store: whoever can unseal this one, somebody else, or nobody, for it is not one
-   * that Plenum has sealed. @throws {SealError} when a later Plenum sealed it, or what it says of its seal is damaged
+   * Compares the seal of other stored data with this store's. Returns `same` if the same shares unseal it, `other` if
+   * it needs different shares, and `none` if Plenum did not seal it.
+   * @throws {SealError} if a newer version of Plenum sealed it, or its seal configuration is damaged
    */
   relationOf(other: Pick<Storage, 'get'>): 'same' | 'other' | 'none'
-  /** The storage has another content now. Call it sealed. */
+  /** Discards cached state after the storage contents have been replaced. Call it while sealed. */
   forget(): void
 }
 
@@ -89,15 +102,15 @@ export interface SealOptions {
 }
 
 export type SealErrorCode =
-  /** What the seal stored is not there or cannot be read. */
+  /** The seal's stored data is missing or unreadable. */
   | 'seal-corrupt'
-  /** A later Plenum wrote it. */
+  /** The seal was written by a newer version of Plenum. */
   | 'seal-version'
 
 export class SealError extends CodedError<SealErrorCode> {}
 
 const ROOT_KEY_KEY = 'core/hsm/barrier-unseal-keys'
-/** The record lies outside the terms of the keyring. */
+/** The term number of the root key record, which is not encrypted with any keyring term. */
 const SEAL_TERM = 0
 const KEY_BYTES = 32
 
@@ -105,10 +118,10 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
   let config: SealConfig | undefined
   const given = new Quorum()
   let nonce = ''
-  /** A change of the seal key under way. Whoever unseals meanwhile would go on with the old root key. */
+  /** The seal key change in progress, if any. Unsealing waits for it, to avoid using the old root key. */
   let changing: Promise<unknown> = Promise.resolve()
 
-  /** Read until it is there; only `changeSealKey` changes it then. */
+  /** Returns the seal configuration, cached once it exists. After that, only `changeSealKey` changes it. */
   function findConfig(): SealConfig | undefined {
     if (config !== undefined) return config
     config = configIn(lower)
@@ -144,14 +157,17 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
     return { kind: 'put', key: ROOT_KEY_KEY, value }
   }
 
-  /** @throws {LogicalError} when the key is not this store's */
+  /**
+   * Decrypts the root key with the seal key.
+   * @throws {LogicalError} if `key` is not this store's seal key
+   */
   function openRootKey(key: Buffer | undefined): Buffer {
     const rootKey = tryKey(key)
     if (rootKey === undefined) throw wrongKey()
     return rootKey
   }
 
-  /** The root key, which the caller overwrites. */
+  /** Returns the decrypted root key, which the caller must zero, or `undefined` if `key` is wrong. */
   function tryKey(key: Buffer | undefined): Buffer | undefined {
     const { storeId } = requireConfig()
     const bytes = lower.get(ROOT_KEY_KEY)
@@ -175,7 +191,7 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
     await barrier.ready()
   }
 
-  /** Takes the shares that were given, so that a wrong combination starts over. */
+  /** Unseals with the submitted shares. They are always consumed, so a wrong combination restarts the attempt. */
   async function unsealWithShares(): Promise<void> {
     const combining = given.combine()
     forgetShares()
@@ -257,7 +273,7 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
     relationOf(other) {
       const records = [SEAL_CONFIG_KEY, ROOT_KEY_KEY].map((key) => ({ ours: lower.get(key), theirs: other.get(key) }))
       if (configIn(other) === undefined || records.some(({ theirs }) => theirs === undefined)) return 'none'
-      // A change of the shares changes the root key, and so its record.
+      // Rekeying changes the root key and its record, so identical records mean identical shares.
       return records.every(({ ours, theirs }) => isEqual(ours, theirs)) ? 'same' : 'other'
     },
     forget() {
@@ -280,7 +296,7 @@ function configIn(storage: Pick<Storage, 'get'>): SealConfig | undefined {
   if (isNewerSealConfig(bytes))
     throw new SealError(
       'seal-version',
-      'the seal of this store was written by a later Plenum: use that one, or a later one still',
+      "this store's seal was written by a newer version of Plenum: upgrade to that version or later",
     )
   throw new SealError('seal-corrupt', `the stored entry ${SEAL_CONFIG_KEY} is damaged: restore the store from a backup`)
 }

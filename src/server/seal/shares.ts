@@ -1,8 +1,8 @@
 /**
- * Shares of the seal key, in Vault's format: 32 bytes of data and one that tells the shares apart. With a single share,
- * the share is the key itself.
+ * Shares of the seal key, in Vault's format: 32 data bytes and one byte that identifies the share. If there is only one
+ * share, it is the key itself.
  *
- * Too few or wrong shares give a wrong key and no error: whoever combines them must try the key.
+ * Combining too few or wrong shares yields a wrong key without an error, so the caller must verify the result.
  */
 import { combine, split } from 'shamir-secret-sharing'
 import { keyCopy } from '../barrier/index.ts'
@@ -24,7 +24,7 @@ export async function splitKey(
   }
 }
 
-/** `undefined` when they do not belong together. */
+/** Combines shares into a key. Returns `undefined` if they are incompatible. */
 export async function combineShares(shares: readonly Buffer[]): Promise<Buffer | undefined> {
   const [only] = shares
   if (shares.length === 1 && only !== undefined) return keyCopy(only)
@@ -32,24 +32,27 @@ export async function combineShares(shares: readonly Buffer[]): Promise<Buffer |
   try {
     return takeOver(await combine(plain))
   } catch {
-    // Of different lengths, or one of them twice.
+    // The shares differ in length or include a duplicate.
     return undefined
   } finally {
     for (const share of plain) share.fill(0)
   }
 }
 
-/** The library takes nothing but plain arrays. */
+/** Copies a key into a plain Uint8Array, because the Shamir library does not accept Buffers. */
 function plainCopy(key: Buffer): Uint8Array {
   return new Uint8Array(keyCopy(key).buffer)
 }
 
-/** The same bytes as a Buffer. */
+/** Wraps the bytes in a Buffer without copying them. */
 function takeOver(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
-/** Hex when that gives a key of the right size, else base64. @throws {LogicalError} 400 with Vault's texts */
+/**
+ * Decodes a share as hex if that yields a valid length, and as base64 otherwise.
+ * @throws {LogicalError} 400 with Vault's error messages
+ */
 export function decodeShare(text: string): Buffer {
   const hex = /^(?:[0-9a-f]{2})+$/i.test(text) ? Buffer.from(text, 'hex') : undefined
   if (hex !== undefined && hex.length >= MIN_SHARE_BYTES && hex.length <= MAX_SHARE_BYTES) return hex

@@ -1,4 +1,4 @@
-/** Version 4, from the generator that was given. */
+/** Generates a version 4 UUID from the given source of random bytes. */
 export function uuid(random: (bytes: number) => Buffer): string {
   const bytes = random(16)
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40

@@ -1,4 +1,4 @@
-/** Bytes that come in chunks, taken in pieces of a given size. */
+/** Reads a given number of bytes at a time from a stream of chunks. */
 import { damaged } from './errors.ts'
 
 export class ByteSource {
@@ -9,12 +9,15 @@ export class ByteSource {
     this.#chunks = chunks[Symbol.asyncIterator]()
   }
 
-  /** As many as `size`, in as many pieces as they come. @throws {SnapshotError} when there are fewer */
+  /**
+   * Yields the next `size` bytes, in pieces as they arrive.
+   * @throws {SnapshotError} if the stream ends first
+   */
   async *take(size: number): AsyncGenerator<Buffer> {
     let left = size
     while (left > 0) {
       const chunk = await this.#next()
-      if (chunk === undefined) throw damaged('it is cut off')
+      if (chunk === undefined) throw damaged('it is truncated')
       const piece = chunk.subarray(0, left)
       this.#rest = chunk.subarray(piece.length)
       left -= piece.length
@@ -22,14 +25,14 @@ export class ByteSource {
     }
   }
 
-  /** Into one piece: `size` is small. */
+  /** Returns the next `size` bytes as one Buffer. Use it only for small sizes. */
   async takeWhole(size: number): Promise<Buffer> {
     const pieces: Buffer[] = []
     for await (const piece of this.take(size)) pieces.push(piece)
     return Buffer.concat(pieces)
   }
 
-  /** Whether nothing but zeros is left, and no more of them than archives are filled up with. Reads to the end. */
+  /** Reads to the end and returns true if only zero padding remains, up to the given number of bytes. */
   async endsInZeros(most: number): Promise<boolean> {
     let bytes = 0
     for (let chunk = await this.#next(); chunk !== undefined; chunk = await this.#next()) {
@@ -40,7 +43,7 @@ export class ByteSource {
     return true
   }
 
-  /** Lets go of where the bytes come from. */
+  /** Closes the underlying stream. */
   async close(): Promise<void> {
     await this.#chunks.return?.()
   }

@@ -1,19 +1,19 @@
-/** What a snapshot is refused for. Every text says what to do. */
+/** The reasons for rejecting a snapshot. Every error message includes what to do next. */
 import { CodedError } from '../../base/findings/coded-error.ts'
 export type SnapshotErrorCode =
-  /** Cut off, altered, or no snapshot at all. */
+  /** The file is truncated, modified or not a snapshot. */
   | 'snapshot-damaged'
-  /** Sound as far as it goes, but of another kind of store. */
+  /** The file appears intact, but is a snapshot of a different kind of store. */
   | 'snapshot-foreign'
-  /** A later Plenum wrote it. */
+  /** The snapshot was written by a newer version of Plenum. */
   | 'snapshot-version'
   | 'snapshot-too-large'
-  /** Other unseal keys open it, or somebody made it without them. */
+  /** The snapshot needs different unseal keys, or was created without the keys. */
   | 'snapshot-other-seal'
 
 export class SnapshotError extends CodedError<SnapshotErrorCode> {}
 
 export function damaged(what: string, cause?: unknown): SnapshotError {
-  const text = `the snapshot is damaged or none: ${what}; nothing was changed; take another copy of the file`
+  const text = `the file is damaged or is not a snapshot: ${what}. Nothing was changed. Try another copy of the file`
   return new SnapshotError('snapshot-damaged', text, cause === undefined ? undefined : { cause })
 }

@@ -1,5 +1,6 @@
 /**
- * `meta.json`: what the archive holds, in clear; and `SHA256SUMS`, in the form that `sha256sum -c` checks.
+ * The snapshot's metadata files. `meta.json` describes the archive in plaintext, and `SHA256SUMS` is in the format that
+ * `sha256sum -c` checks.
  *
  *     {"format":"plenum-snapshot","version":1,"created":"<RFC 3339>","store":{"version":3,"id":"<uuid>"},"entries":n}
  */
@@ -20,7 +21,7 @@ export interface Manifest {
   readonly entries: number
 }
 
-/** `created` in unix milliseconds. */
+/** `created` is in Unix milliseconds. */
 export function encodeManifest(storeId: string, entries: number, created: number): Buffer {
   const stored = {
     format: FORMAT,
@@ -36,19 +37,19 @@ export function encodeManifest(storeId: string, entries: number, created: number
 export function decodeManifest(bytes: Buffer): Manifest {
   const value = parseRecord(bytes.toString('utf8'))
   if (value?.['format'] !== FORMAT) {
-    // Raft's own has Index and Term.
+    // The `meta.json` of a Raft snapshot has `Index` and `Term` fields.
     if (typeof value?.['Index'] === 'number') throw foreign()
-    throw damaged(`${META} is not that of a snapshot of Plenum`)
+    throw damaged(`${META} is not a Plenum snapshot manifest`)
   }
   const store = value['store'] as Readonly<Record<string, unknown>> | null | undefined
   const storeVersion = store?.['version']
   const { version, entries } = value
   if (!isCount(version) || !isCount(storeVersion) || !isCount(entries) || storeVersion < OLDEST_STORE_VERSION)
-    throw damaged(`${META} has fields that are missing or wrong`)
+    throw damaged(`${META} has missing or invalid fields`)
   if (version > VERSION || storeVersion > STORE_VERSION) {
     throw new SnapshotError(
       'snapshot-version',
-      'the snapshot was written by a later Plenum; nothing was changed; restore it with that one, or a later one still',
+      'the snapshot was written by a newer version of Plenum. Nothing was changed. Restore it with that version or later',
     )
   }
   return { storeVersion, entries }
@@ -61,7 +62,7 @@ export function sumsText(sums: Readonly<Record<typeof META | typeof STATE, strin
 function foreign(): SnapshotError {
   return new SnapshotError(
     'snapshot-foreign',
-    'this is a snapshot of a Vault or OpenBao cluster, which only such a cluster can restore; nothing was changed; bring its secrets over with `plenum import vault`',
+    'this snapshot is from a Vault or OpenBao cluster and can only be restored to one. Nothing was changed. To copy the secrets from that cluster, run `plenum import vault`',
   )
 }
 

@@ -1,9 +1,9 @@
 /**
- * An archive -> the entries of a store, checked on the way.
+ * Reads and validates a snapshot archive, passing on its store entries as they are read.
  *
- * Invariant: it resolves only for an archive that is whole: every file that belongs there and no other, all sums right, up
- * to the last byte of the compression's own check. Until then what it has handed on counts for nothing. Who made the
- * archive is for the caller to ask: that needs a key.
+ * Invariant: reading succeeds only if the archive is intact: it has exactly the expected files, and all checksums
+ * match, including gzip's own. Until then, the caller must not trust the entries that it has received. Verifying who
+ * created the archive needs a key, so that is left to the caller.
  */
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
@@ -18,18 +18,18 @@ import { BLOCK, MAX_FILE_SIZE, paddingOf, parseHeader } from './tar.ts'
 export interface Archive {
   readonly manifest: Manifest
   readonly sums: Buffer
-  /** `sums`, as the store encrypted it that the snapshot is of. */
+  /** `sums`, encrypted by the store that the snapshot was taken from. */
   readonly sealedSums: Buffer
 }
 
-/** Of every file but `state.bin`, and of the zeros at the end. */
+/** The size limit for every file except `state.bin`, and for the trailing zeros. */
 const MAX_SMALL_FILE_SIZE = 64 * 1024
-/** Bytes that are handed on together: a store syncs its disk for each lot. */
+/** The batch size for passing on entries. The store syncs to disk once per batch. */
 const LOT_BYTES = 4 * 1024 * 1024
 
 /**
- * `add` is given every entry, in order.
- * @throws {SnapshotError} for a bad archive; what `chunks` and `add` throw goes through
+ * Reads a snapshot and passes all entries to `add`, in order. Errors from `chunks` and `add` propagate unchanged.
+ * @throws {SnapshotError} if the archive is invalid
  */
 export async function readSnapshot(
   chunks: AsyncIterable<Uint8Array>,
@@ -50,12 +50,12 @@ async function readFiles(
   const meta = await smallFile(source, META)
   const manifest = decodeManifest(meta)
   const state = await readState(source, add)
-  if (state.entries !== manifest.entries) throw damaged(`${STATE} has not as many entries as ${META} says`)
+  if (state.entries !== manifest.entries) throw damaged(`the number of entries in ${STATE} does not match ${META}`)
   const sums = await smallFile(source, SUMS)
   const right = sumsText({ [META]: createHash('sha256').update(meta).digest('hex'), [STATE]: state.sum })
-  if (sums.toString('latin1') !== right) throw damaged(`${SUMS} does not agree with the files`)
+  if (sums.toString('latin1') !== right) throw damaged(`the checksums in ${SUMS} do not match the files`)
   const sealedSums = await smallFile(source, SEALED_SUMS)
-  if (!(await source.endsInZeros(MAX_SMALL_FILE_SIZE))) throw damaged(`more follows behind ${SEALED_SUMS}`)
+  if (!(await source.endsInZeros(MAX_SMALL_FILE_SIZE))) throw damaged(`unexpected data after ${SEALED_SUMS}`)
   return { manifest, sums, sealedSums }
 }
 
@@ -93,14 +93,14 @@ async function smallFile(source: ByteSource, name: string): Promise<Buffer> {
 async function fileSize(source: ByteSource, name: string, largest: number): Promise<number> {
   const head = parseHeader(await source.takeWhole(BLOCK))
   if (head === undefined || head === 'end' || head.name !== name)
-    throw damaged(`it is no archive with ${META}, ${STATE}, ${SUMS} and ${SEALED_SUMS}, in this order`)
+    throw damaged(`expected an archive with ${META}, ${STATE}, ${SUMS} and ${SEALED_SUMS}, in that order`)
   if (head.size > largest) throw damaged(`${name} is too large`)
   return head.size
 }
 
 async function skipPadding(source: ByteSource, size: number): Promise<void> {
   const padding = await source.takeWhole(paddingOf(size))
-  if (padding.some((byte) => byte !== 0)) throw damaged('there is something between two files')
+  if (padding.some((byte) => byte !== 0)) throw damaged('unexpected data between two files in the archive')
 }
 
 async function* unzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
@@ -121,7 +121,7 @@ async function* unzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
   } catch (cause) {
     if (failure !== undefined) throw failure
     if (cause instanceof SnapshotError) throw cause
-    throw damaged('it is not compressed as a snapshot is, or cut off', cause)
+    throw damaged('the gzip data is invalid or truncated', cause)
   } finally {
     zipped.destroy()
     zip.destroy()

@@ -1,15 +1,15 @@
 /**
- * `state.bin`: the entries of a store, keys and values as they lie in it, in the order of the keys' bytes.
+ * The format of `state.bin`: a store's keys and values exactly as stored, sorted bytewise by key.
  *
  *     entry   | key bytes, 4 | value bytes, 4 | key, UTF-8 | value |     big-endian
  *
- * Pure. Whoever reads them does not believe the lengths: none may be larger than what a store takes.
+ * Pure. The reader does not trust the lengths, and rejects any that exceed the store's limits.
  */
 import { checkKey, compareKeys, MAX_KEY_LENGTH, type StoredEntry } from '../storage/index.ts'
 import { damaged } from './errors.ts'
 
 const HEAD_BYTES = 8
-/** Larger than anything that a request can bring, and it has to fit into memory. */
+/** The maximum value size: more than any request can write, but small enough to fit in memory. */
 const MAX_VALUE_SIZE = 256 * 1024 * 1024
 
 export function recordBytes({ key, value }: StoredEntry): number {
@@ -28,11 +28,11 @@ export function encodeRecords(entries: readonly StoredEntry[]): Buffer {
   return Buffer.concat(pieces)
 }
 
-/** Entries out of bytes that come in pieces. */
+/** Decodes entries incrementally from chunks of bytes. */
 export class RecordReader {
   #rest: Buffer[] = []
   #bytes = 0
-  /** How many bytes the next entry needs, as far as is known. */
+  /** The number of bytes needed for the next entry, or just for its header while its size is unknown. */
   #wanted = HEAD_BYTES
   #last: string | undefined
   #count = 0
@@ -41,12 +41,12 @@ export class RecordReader {
     return this.#count
   }
 
-  /** Whether the bytes so far end with an entry. */
+  /** True if the bytes read so far end at an entry boundary. */
   get isComplete(): boolean {
     return this.#bytes === 0
   }
 
-  /** The entries that are whole now. @throws {SnapshotError} */
+  /** Consumes a chunk and returns the entries that are now complete. @throws {SnapshotError} */
   read(chunk: Buffer): StoredEntry[] {
     this.#rest.push(chunk)
     this.#bytes += chunk.length
@@ -71,21 +71,21 @@ export class RecordReader {
     try {
       checkKey(key)
     } catch (cause) {
-      throw damaged('state.bin holds a name that no store has', cause)
+      throw damaged('state.bin contains an invalid storage key', cause)
     }
     if (this.#last !== undefined && compareKeys(this.#last, key) >= 0)
-      throw damaged('the entries of state.bin are not in order')
+      throw damaged('the entries in state.bin are not sorted')
     this.#last = key
     this.#count += 1
     return { key, value: bytes.subarray(nameEnd) }
   }
 }
 
-/** Of the entry that `bytes` begin with; `undefined` before that is known. */
+/** Returns the size of the first entry in `bytes`, or `undefined` if its header is incomplete. */
 function sizeOf(bytes: Buffer): number | undefined {
   if (bytes.length < HEAD_BYTES) return undefined
   const name = bytes.readUInt32BE(0)
   const value = bytes.readUInt32BE(4)
-  if (name > MAX_KEY_LENGTH || value > MAX_VALUE_SIZE) throw damaged('state.bin holds an entry that is too large')
+  if (name > MAX_KEY_LENGTH || value > MAX_VALUE_SIZE) throw damaged('state.bin contains an entry that is too large')
   return HEAD_BYTES + name + value
 }

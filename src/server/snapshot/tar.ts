@@ -1,14 +1,15 @@
 /**
- * As much of the tar format as a snapshot needs: plain files with short names, one after another (POSIX ustar).
+ * The subset of the tar format (POSIX ustar) that snapshots need: a sequence of regular files with short names.
  *
  *     file     | header 512 | content | zeros up to a multiple of 512 |
  *     end      | zeros, 1024 or more |
  *     header   | name 100 | mode 8 | uid 8 | gid 8 | size 12 | mtime 12 | sum 8 | type 1 | link 100 | "ustar" 0 "00" | ... |
  *
- * Numbers are octal digits. The sum is that of the header's bytes, its own eight counted as blanks. Pure.
+ * Numbers are written in octal. The checksum is the sum of the header's bytes, with the checksum field counted as eight
+ * spaces. Pure.
  */
 export const BLOCK = 512
-/** The largest number of 11 octal digits: 8 GiB less one byte. */
+/** The largest size that fits in 11 octal digits: 8 GiB minus one byte. */
 export const MAX_FILE_SIZE = 0o77777777777
 
 const END_BYTES = 2 * BLOCK
@@ -21,11 +22,11 @@ const PLAIN_FILE = 0x30
 
 export interface FileHead {
   readonly name: string
-  /** Bytes of content. */
+  /** The content size, in bytes. */
   readonly size: number
 }
 
-/** `time` in unix milliseconds. */
+/** `time` is in Unix milliseconds. */
 export function fileHeader({ name, size }: FileHead, time: number): Buffer {
   const header = Buffer.alloc(BLOCK)
   header.write(name, 0, 100)
@@ -40,7 +41,7 @@ export function fileHeader({ name, size }: FileHead, time: number): Buffer {
   return header
 }
 
-/** What follows the content of a file. */
+/** Returns the number of padding bytes after a file of the given size. */
 export function paddingOf(size: number): number {
   return (BLOCK - (size % BLOCK)) % BLOCK
 }
@@ -49,7 +50,10 @@ export function archiveEnd(): Buffer {
   return Buffer.alloc(END_BYTES)
 }
 
-/** `end` for the zeros behind the last file; `undefined` for what is no header, or that of anything but a plain file. */
+/**
+ * Parses a header block. Returns `end` for the zero block after the last file, and `undefined` if the block is not a
+ * valid header for a regular file.
+ */
 export function parseHeader(block: Buffer): FileHead | 'end' | undefined {
   if (block.every((byte) => byte === 0)) return 'end'
   const sum = numberAt(block, SUM_AT, SUM_BYTES)

@@ -1,15 +1,16 @@
 /**
- * A snapshot: the encrypted store at one moment, as a compressed archive in the form that the clients of Vault and
- * OpenBao expect of `sys/storage/raft/snapshot` (they look for SHA256SUMS.sealed, and call an archive without it
+ * Writes a snapshot: a point-in-time copy of the encrypted store. It is a compressed archive in the layout that Vault
+ * and OpenBao clients expect from `sys/storage/raft/snapshot` (they report an archive without SHA256SUMS.sealed as
  * incomplete).
  *
- *     meta.json           what it holds, see manifest.ts
- *     state.bin           every entry of the store as it lies there, encrypted, see records.ts
- *     SHA256SUMS          of the two above
- *     SHA256SUMS.sealed   the same text, encrypted and authenticated under the root key of the store
+ *     meta.json           describes the archive, see manifest.ts
+ *     state.bin           every entry exactly as stored (encrypted), see records.ts
+ *     SHA256SUMS          checksums of the two files above
+ *     SHA256SUMS.sealed   the same checksums, encrypted and authenticated with the store's root key
  *
- * Invariant: nothing in it is in clear that is not in clear in the store, and no key that opens it is in it. The store
- * stands still for the copy alone: from the first byte that is asked for to the last, or until whoever reads stops.
+ * Invariant: everything that is encrypted in the store stays encrypted, and the archive contains no key that can
+ * decrypt it. The snapshot reads from a frozen view, so writes to the store continue. The view is held from the first
+ * byte requested until the last, or until the reader stops.
  */
 import { createHash } from 'node:crypto'
 import { pipeline } from 'node:stream/promises'
@@ -21,21 +22,21 @@ import { encodeRecords, recordBytes } from './records.ts'
 import { archiveEnd, fileHeader, MAX_FILE_SIZE, paddingOf } from './tar.ts'
 
 export interface SnapshotSource {
-  /** Called when the first byte is asked for. */
+  /** Returns a frozen view of the store. Called when the first byte is requested. */
   readonly freeze: () => FrozenStore
-  /** Encrypts what authenticates the archive. */
+  /** Encrypts the checksums, which authenticates the archive. */
   readonly seal: (sums: Uint8Array) => Uint8Array
   readonly storeId: string
   /** Unix milliseconds. */
   readonly now: () => number
 }
 
-/** In chunks as they are asked for. @throws {SnapshotError} `snapshot-too-large` */
+/** Generates the snapshot's chunks on demand. @throws {SnapshotError} */
 export async function* writeSnapshot(source: SnapshotSource): AsyncGenerator<Uint8Array> {
-  // What is encrypted does not become smaller; names do.
+  // Use the fastest level, because only the keys compress. Encrypted values do not.
   const zip = createGzip({ level: 1 })
   const done = pipeline(archiveOf(source), zip)
-  // Told to whoever reads from `zip`.
+  // Errors reach the consumer through `zip`, so this rejection can be ignored.
   done.catch(() => undefined)
   try {
     yield* zip as AsyncIterable<Buffer>
@@ -54,7 +55,7 @@ async function* archiveOf({ freeze, seal, storeId, now }: SnapshotSource): Async
     if (bytes > MAX_FILE_SIZE) {
       throw new SnapshotError(
         'snapshot-too-large',
-        'the store is larger than the 8 GiB that a snapshot can hold: stop the server and copy its folder',
+        'the store exceeds the snapshot size limit of 8 GiB: stop the server and copy its folder instead',
       )
     }
     const meta = encodeManifest(storeId, entries, created)
@@ -83,7 +84,10 @@ function wholeFile(name: string, content: Uint8Array, time: number): Buffer {
   return Buffer.concat([fileHeader({ name, size }, time), content, Buffer.alloc(paddingOf(size))])
 }
 
-/** An archive says how large a file is before its first byte. Lets other work in between two pieces. */
+/**
+ * Counts the entries and their total size, which the tar header needs before the content. Yields to the event loop
+ * between batches.
+ */
 async function measure(frozen: FrozenStore): Promise<{ readonly entries: number; readonly bytes: number }> {
   let entries = 0
   let bytes = 0

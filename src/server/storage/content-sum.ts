@@ -1,11 +1,12 @@
 /**
- * A sum over all that a store holds, kept in it and written in the same transaction as each change.
+ * A checksum of a store's entire contents, kept in the store and updated in the same transaction as each change.
  *
- * Invariant: whoever adds up an undamaged file comes to the sum in it. An entry that rotted away, got another key, or fell
- * back to what it was before (a write that the disk lost) is found when the store is opened, and is no "absent" and no old
- * value then. It is no signature: whoever writes to the file on purpose can write the sum as well.
+ * Invariant: recomputing the checksum of an undamaged file gives the stored value. If an entry was lost, had its key
+ * changed, or reverted to an old value (a write that the disk lost), this is detected when the store is opened, so it
+ * is never served as missing or stale. The checksum is not a signature: anyone who modifies the file deliberately can
+ * also update it.
  *
- *     key     one NUL byte, which no key of a storage begins with
+ *     key     one NUL byte, which no storage key starts with
  *     value   | 1 | number of entries, 6 | sum of their CRC-32 over key and value, modulo 2^48, 6 |     big-endian
  */
 import { crc32 } from 'node:zlib'
@@ -26,7 +27,7 @@ export function isSumKey(key: Uint8Array): boolean {
   return key.length === 1 && key[0] === 0
 }
 
-/** What an entry adds. */
+/** Returns an entry's contribution to the checksum. */
 export function entryDigest(key: Uint8Array, value: Uint8Array): number {
   return crc32(value, crc32(key))
 }
@@ -47,7 +48,7 @@ export function encodeContentSum({ count, sum }: ContentSum): Buffer {
   return bytes
 }
 
-/** `undefined` for what is none. */
+/** Returns `undefined` if the bytes are not a valid content checksum. */
 export function decodeContentSum(bytes: Buffer): ContentSum | undefined {
   if (bytes.length !== BYTES || bytes[0] !== FORMAT) return undefined
   return { count: bytes.readUIntBE(1, 6), sum: bytes.readUIntBE(7, 6) }

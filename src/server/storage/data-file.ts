@@ -1,8 +1,9 @@
 /**
- * Looks at LMDB's data file before LMDB maps it: a page that is not there or not what it should be ends the process by
- * a signal once it is mapped, and here it is an error with a text.
+ * Validates LMDB's data file before LMDB maps it into memory. Once the file is mapped, a missing or corrupt page kills
+ * the process with a signal. Checking first turns that into a readable error.
  *
- * What it knows of the format (LMDB data version 2, little-endian; only the two trees that every file has are used):
+ * The parts of the format that are parsed (LMDB data version 2, little-endian, using only the two trees that every file
+ * has):
  *
  *     page       | number 8 | txn 8 | pad 2 | flags 2 | lower 2 | upper 2 | entry offsets, 2 each ... entries |
  *     meta page  after the header: | magic 4 | version 4 | address 8 | map size 8 | free tree 48 | main tree 48 |
@@ -10,9 +11,9 @@
  *     tree       | page size 4 (free tree only) | flags 2 | depth 2 | counts 32 | root page 8 |
  *     entry      | low 2 | high 2 | flags 2 | key size 2 | key | value, or where its pages are |
  *
- * It follows both trees from the newer of the two meta pages, and adds up all entries (`content-sum.ts`). What the sum has
- * to be is for the caller to judge. Not checked: the values of the free tree, which are LMDB's own. Not found: a header that
- * is one turn old, as when the disk lost it, which is the store as it was one transaction before.
+ * The check walks both trees from the newer meta page and computes the checksum of all entries (`content-sum.ts`),
+ * which the caller compares. The values of the free tree are internal to LMDB and are not checked. A lost write of the
+ * latest meta page cannot be detected, because the file then looks like the store one transaction earlier.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { StoreError } from './errors.ts'
@@ -25,13 +26,13 @@ const META_BYTES = HEADER + 24 + 48 + 48 + 16
 const BRANCH = 0x01
 const LEAF = 0x02
 const META = 0x08
-/** On an entry: the value lies on pages of its own. */
+/** Entry flag: the value is stored on overflow pages. */
 const BIG_VALUE = 0x01
-/** On an entry: nothing that a store has. */
+/** The remaining entry flags, which a store never uses. */
 const OTHER_FLAGS = 0xfffe
 const NO_ROOT = 0xffff_ffff_ffff_ffffn
 const DEEPEST = 32
-/** A header that tells of more is damaged. */
+/** The maximum file size. A header that claims more is treated as damaged. */
 const MAX_BYTES = 2 ** 40
 
 interface Tree {
@@ -48,16 +49,19 @@ interface Meta {
 }
 
 export interface DataFile {
-  /** Of what it holds. */
+  /** The checksum computed from the file's entries. */
   readonly found: ContentSum
-  /** Of what was written, as it says itself. */
+  /** The checksum stored in the file, if any. */
   readonly written: ContentSum | undefined
 }
 
-/** Told of an entry in the order of the keys. What it is given is its own. */
+/** Called for each entry, in key order. The callback may keep the buffers. */
 export type TellEntry = (key: Buffer, value: Buffer) => void
 
-/** What it tells counts for something only where all of it was sound. @throws {StoreError} `store-corrupt` */
+/**
+ * Validates a data file and passes each entry to `tell`. The entries can be trusted only if the whole check succeeds.
+ * @throws {StoreError}
+ */
 export function checkDataFile(path: string, tell: TellEntry = () => undefined): DataFile {
   const file = openSync(path, 'r')
   try {
@@ -87,24 +91,27 @@ class Pages {
     this.#bytes = fstatSync(file).size
     const first = this.#meta(0, 0)
     const second = this.#meta(1, first.pageSize)
-    if (second.pageSize !== first.pageSize) throw this.#corrupt('its two headers disagree')
-    // They take turns, so they are one transaction apart; where they are not, the newest one would be forgotten.
+    if (second.pageSize !== first.pageSize) throw this.#corrupt('its two header pages are inconsistent')
+    // LMDB writes the two meta pages alternately, so they must be one transaction apart. Otherwise the latest
+    // transaction could be lost.
     const [even, odd] = [first.transaction, second.transaction]
     const inTurns = even === odd - 1n || even === odd + 1n || (even === 0n && odd === 0n)
-    if (!inTurns || even % 2n !== 0n) throw this.#corrupt('its two headers disagree')
+    if (!inTurns || even % 2n !== 0n) throw this.#corrupt('its two header pages are inconsistent')
     this.newest = odd > even ? second : first
-    if (this.newest.lastPage * first.pageSize > MAX_BYTES) throw this.#corrupt('its header is not that of a store')
+    if (this.newest.lastPage * first.pageSize > MAX_BYTES) throw this.#corrupt('its header is invalid')
     this.#seen = new Uint8Array(this.newest.lastPage + 1)
   }
 
   follow(which: 'free' | 'main'): void {
     const { root, depth } = this.newest[which]
     if (root === NO_ROOT) return
-    if (depth < 1 || depth > DEEPEST) throw this.#corrupt('its header is not that of a store')
+    if (depth < 1 || depth > DEEPEST) throw this.#corrupt('its header is invalid')
     this.#follow({ page: Number(root), below: depth - 1, which, from: undefined, to: undefined })
   }
 
-  /** Every leaf lies at the same depth: LMDB ends the process where it comes to another page than it expects. */
+  /**
+   * Checks a subtree. All leaves must be at the same depth, because LMDB aborts the process on an unexpected page type.
+   */
   #follow({ page, below, which, from, to }: Branch): void {
     const { pageSize } = this.newest
     this.#mustHold(page, 1)
@@ -127,7 +134,10 @@ class Pages {
     })
   }
 
-  /** Ascending, and between those of the page above. The first key of a branch stands for all that is less. */
+  /**
+   * Checks that the keys are ascending and within the parent page's bounds. A branch's first key is skipped, because it
+   * stands for all smaller keys.
+   */
   #checkOrder({ keys, page, kind, from, to }: Order): void {
     const known = kind === LEAF ? keys : keys.slice(1)
     let before = from
@@ -149,7 +159,7 @@ class Pages {
     this.#tell(key, value)
   }
 
-  /** Of an entry that was checked. */
+  /** Returns the value of an entry that has already been validated. */
   #valueOf(bytes: Buffer, entry: number): Buffer {
     const start = entry + 8 + bytes.readUInt16LE(entry + 6)
     const size = bytes.readUInt32LE(entry)
@@ -183,12 +193,15 @@ class Pages {
     if (isBig) this.#mustHold(Number(bytes.readBigUInt64LE(value)), Math.ceil((HEADER + size) / this.newest.pageSize))
   }
 
-  /** LMDB may leave out free pages at the end, so the size of the file alone says nothing. */
+  /**
+   * Checks that the pages exist and are referenced only once. The file size alone proves nothing, because LMDB may omit
+   * free pages at the end.
+   */
   #mustHold(page: number, count: number): void {
     const { pageSize, lastPage } = this.newest
-    if (page < 2 || page + count - 1 > lastPage)
-      throw this.#corrupt(`it refers to page ${page}, which it does not have`)
-    if ((page + count) * pageSize > this.#bytes) throw this.#corrupt(`it is cut off before page ${page + count - 1}`)
+    if (page < 2 || page + count - 1 > lastPage) throw this.#corrupt(`it refers to page ${page}, which is out of range`)
+    if ((page + count) * pageSize > this.#bytes)
+      throw this.#corrupt(`it is truncated before the end of page ${page + count - 1}`)
     for (let at = page; at < page + count; at += 1) {
       if (this.#seen[at] === 1) throw this.#corrupt(`it refers to page ${at} twice`)
       this.#seen[at] = 1
@@ -196,7 +209,7 @@ class Pages {
   }
 
   #meta(index: number, offset: number): Meta {
-    if (this.#bytes < offset + META_BYTES) throw this.#corrupt('it is cut off in its header')
+    if (this.#bytes < offset + META_BYTES) throw this.#corrupt('its header is truncated')
     const bytes = this.#read(offset, META_BYTES)
     const pageSize = bytes.readUInt32LE(48)
     const sound =
@@ -207,7 +220,7 @@ class Pages {
       pageSize >= 256 &&
       pageSize <= 0x10000 &&
       (pageSize & (pageSize - 1)) === 0
-    if (!sound) throw this.#corrupt('its header is not that of a store')
+    if (!sound) throw this.#corrupt('its header is invalid')
     return {
       pageSize,
       free: { depth: bytes.readUInt16LE(54), root: bytes.readBigUInt64LE(88) },
@@ -219,12 +232,12 @@ class Pages {
 
   #read(offset: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length)
-    if (readSync(this.#file, bytes, 0, length, offset) !== length) throw this.#corrupt('it is cut off')
+    if (readSync(this.#file, bytes, 0, length, offset) !== length) throw this.#corrupt('it is truncated')
     return bytes
   }
 
   #wrongPage(page: number): StoreError {
-    return this.#corrupt(`page ${page} is not what it should be`)
+    return this.#corrupt(`page ${page} is invalid`)
   }
 
   #corrupt(reason: string): StoreError {
@@ -234,10 +247,10 @@ class Pages {
 
 interface Branch {
   readonly page: number
-  /** Levels of pages below it. */
+  /** The number of tree levels under this page. */
   readonly below: number
   readonly which: 'free' | 'main'
-  /** The first key that may be in it, and the first that may not. */
+  /** The page's key range: `from` is inclusive and `to` is exclusive. */
   readonly from: Buffer | undefined
   readonly to: Buffer | undefined
 }

@@ -1,25 +1,23 @@
-/**
- * What can be wrong with a store on disk. Every text names the folder and says what to do.
- */
+/** The errors of an on-disk store. Messages include the folder and what to do next. */
 import { CodedError } from '../../base/findings/coded-error.ts'
 export type StoreErrorCode =
-  /** The folder holds something else than a store. */
+  /** The folder contains files but is not a store. */
   | 'store-foreign'
-  /** Written by a later Plenum. */
+  /** The store was written by a newer version of Plenum. */
   | 'store-version'
-  /** Another process has it open. */
+  /** Another process has the store open. */
   | 'store-locked'
-  /** What is there is not what was written. */
+  /** The stored data is damaged. */
   | 'store-corrupt'
-  /** The system refuses to read or write. */
+  /** The operating system failed a read or write. */
   | 'store-unreadable'
   | 'store-full'
-  /** A snapshot took its place while something was under way. */
+  /** The store was replaced by a snapshot during the operation. */
   | 'store-replaced'
 
 export class StoreError extends CodedError<StoreErrorCode> {}
 
-/** Used after `close`: a bug of the caller. */
+/** Thrown when a storage is used after `close`, which is a bug in the caller. */
 export class StorageClosedError extends Error {
   readonly code = 'storage-closed'
   constructor() {
@@ -28,10 +26,13 @@ export class StorageClosedError extends Error {
 }
 
 export function replaced(): StoreError {
-  return new StoreError('store-replaced', 'the store was replaced or closed meanwhile: unseal the server and try again')
+  return new StoreError(
+    'store-replaced',
+    'the store was replaced or closed during the operation: unseal the server and try again',
+  )
 }
 
-/** The system's error code (`ENOENT`), if it is one. */
+/** Returns the system error code, such as `ENOENT`, if the error has one. */
 export function systemCode(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined
 }

@@ -1,5 +1,6 @@
 /**
- * Files of a store: 0600 in a folder of 0700 whatever the umask (S14), on disk when a call returns.
+ * File helpers for a store. Files get mode 0600 and folders 0700 regardless of the umask (S14), and writes are synced
+ * to disk before a call returns.
  */
 import {
   chmodSync,
@@ -19,22 +20,22 @@ import { systemCode } from './errors.ts'
 
 const OTHERS = 0o077
 
-/** Creates a folder that nobody else may enter, and those above it. One that is there already is closed to others. */
+/** Creates an owner-only folder and any missing parents. An existing folder is also restricted to its owner. */
 export function makePrivateFolder(path: string): void {
   const first = mkdirSync(path, { recursive: true, mode: 0o700 })
-  // The umask may have taken rights away, and the folder may be older than this rule.
+  // Set the mode explicitly: the umask may have removed permissions, and an existing folder may be too permissive.
   if (first !== undefined || (statSync(path).mode & OTHERS) !== 0) chmodSync(path, 0o700)
   if (first !== undefined) flush(dirname(first), 'folder')
 }
 
-/** @throws when the file exists */
+/** @throws if the file already exists */
 export function writeNewFile(path: string, text: string): void {
   writeFile(path, 'wx', text)
 }
 
 /**
- * The old content or the new, never something between. Only the holder of the store's lock calls it, so a draft that is
- * there was left by a crash.
+ * Replaces a file atomically. Only the holder of the store's lock calls this, so an existing temporary file is left
+ * over from a crash and can be overwritten.
  */
 export function replaceFile(path: string, text: string): void {
   const draft = `${path}.tmp`
@@ -54,7 +55,7 @@ function writeFile(path: string, flags: 'w' | 'wx', text: string): void {
   }
 }
 
-/** Closes a file to others; no error when it is not there. */
+/** Restricts a file to its owner. Does nothing if the file does not exist. */
 export function makePrivateFile(path: string): void {
   try {
     if ((statSync(path).mode & OTHERS) !== 0) chmodSync(path, 0o600)
@@ -63,7 +64,7 @@ export function makePrivateFile(path: string): void {
   }
 }
 
-/** What a process that is not root may still write on the disk that a folder lies on. */
+/** Returns the space available to non-root processes on the folder's file system. */
 export function freeBytes(folder: string): number {
   const { bavail, bsize } = statfsSync(folder)
   return bavail * bsize

@@ -1,20 +1,20 @@
 /**
- * The folder of a store:
+ * The layout of a store's folder:
  *
  *     store.json     {"format":"plenum-store","version":3,"data":"new" | "present" | "damaged"}
- *     server.lock    who has it open, see lock.ts
+ *     server.lock    identifies the process that has the store open, see lock.ts
  *     data.mdb       LMDB's data
- *     lock.mdb       LMDB's table of readers, worth nothing when nobody has the store open
- *     replacement/   another data.mdb, on its way to take the place of this one; see replacement.ts
+ *     lock.mdb       LMDB's reader table, which only matters while the store is open
+ *     replacement/   a new data.mdb that is being prepared, see replacement.ts
  *
- * `store.json` comes first, so a folder without it is not ours and is left alone. It says `new` until there is data, so
- * data that is missing later is a loss and not a new store. Who has read that the store is damaged, and wants to go on with
- * what is left of it, writes `damaged`.
+ * `store.json` is written first, so a non-empty folder without it is not a store and is never modified. Its `data`
+ * field is `new` until data is written, so a data file that later goes missing is reported as lost instead of starting
+ * a new store. To use what remains of a damaged store, the user sets the field to `damaged`.
  *
- * Versions: 1 had no rotation settings in the keyring; 2 had no sum over its content, which it gets when it is opened. A
- * store of an older version is opened and marked as of this one, so that an older Plenum refuses it by its number instead
- * of finding damage; each entry says its own format, and is written in the new one when it next changes. A newer version
- * is refused.
+ * Version 1 has no rotation settings in the keyring. Version 2 has no content checksum, which is added when the store
+ * is opened. Opening an older store marks it with the current version, so that an older Plenum rejects it by version
+ * number instead of reporting damage. Each entry records its own format and is upgraded when it next changes. A store
+ * with a newer version is rejected.
  */
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -28,7 +28,7 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
 const FORMAT = 'plenum-store'
 const VERSION = 3
-/** From here on a store has a sum over its content. */
+/** The first store version that has a content checksum. */
 const SUMMED = 3
 const OLDEST = 1
 export { OLDEST as OLDEST_STORE_VERSION, VERSION as STORE_VERSION }
@@ -37,32 +37,38 @@ const LOCK_FILE = 'server.lock'
 const DATA_FILE = 'data.mdb'
 
 /**
- * Kept free on the disk. LMDB's native code may damage its own memory after a write that found no room, and dies where it
- * finds none for its table of readers: nothing is begun that might not fit.
+ * The disk space to keep free. LMDB's native code can corrupt its own memory after a write fails on a full disk, and
+ * crashes if there is no space for its reader table. A write that might not fit is therefore never started.
  */
 const RESERVE = 512 * 1024
-/** Pages that a write copies on its way to the root, for each byte of the values. */
+/** The estimated disk space per byte written, which allows for the pages that LMDB copies up to the root. */
 const COPIES = 2
 
-/** @throws {StoreError} `store-full` unless so many more bytes of values fit well. */
+/**
+ * Checks that the disk has space for `bytes` more bytes, plus a safety margin.
+ * @throws {StoreError} `store-full` if it does not
+ */
 export function requireRoom(folder: string, bytes: number): void {
   if (freeBytes(folder) < RESERVE + COPIES * bytes) throw full(folder)
 }
 
 export interface StoreFolder {
-  /** What the sum over its content is to be, where the store does not have it yet. */
+  /** The content checksum to write, if the store does not have one yet. */
   readonly missingSum: ContentSum | undefined
   /** Call when LMDB has written its files. */
   opened(): void
   release(): void
 }
 
-/** Whether a store was made there, whatever became of it. */
+/** Returns true if a store was ever created in the folder, even if it is now damaged. */
 export function isStoreFolder(folder: string): boolean {
   return existsSync(join(folder, FORMAT_FILE))
 }
 
-/** Ready for LMDB: ours, of the right version, locked, undamaged. @throws {StoreError} */
+/**
+ * Prepares a folder for LMDB: locks it, and checks that it is an undamaged Plenum store of a supported version.
+ * @throws {StoreError}
+ */
 export function openStoreFolder(folder: string): StoreFolder {
   try {
     return open(folder)
@@ -89,7 +95,7 @@ function prepare(folder: string, lock: Lock): StoreFolder {
   const format = readFormat(folder)
   const { isNew, version, isDamageAccepted } = format
   if (isNew) replaceFile(join(folder, FORMAT_FILE), formatText('new'))
-  // A crash left it behind: it never took this store's place.
+  // Any replacement here was left behind by a crash before it was installed.
   removeReplacement(folder)
   const file = checkData(folder, format)
   const isSummed = hasSum(format)
@@ -103,12 +109,15 @@ function prepare(folder: string, lock: Lock): StoreFolder {
   }
 }
 
-/** Whether a living process has it open. */
+/** Returns true if a running process has the store open. */
 export function isInUse(folder: string): boolean {
   return isLocked(join(folder, LOCK_FILE))
 }
 
-/** Every entry of a store that nobody has open, as it is checked: all of them, or an error. Changes nothing. @throws {StoreError} */
+/**
+ * Validates a store that is not open and passes every entry to `tell`. Does not modify the store.
+ * @throws {StoreError}
+ */
 export function readStoreFolder(folder: string, tell: TellEntry): void {
   try {
     refuseForeign(folder)
@@ -119,7 +128,7 @@ export function readStoreFolder(folder: string, tell: TellEntry): void {
   }
 }
 
-/** `undefined` where nothing was written yet. @throws {StoreError} `store-corrupt` */
+/** Validates the data file. Returns `undefined` if the store has no data yet. @throws {StoreError} */
 function checkData(folder: string, format: Format, tell?: TellEntry): DataFile | undefined {
   const data = join(folder, DATA_FILE)
   const bytes = sizeOf(data)
@@ -128,7 +137,7 @@ function checkData(folder: string, format: Format, tell?: TellEntry): DataFile |
   if (file !== undefined || format.isNew) return file
   throw new StoreError(
     'store-corrupt',
-    `the data of the store ${folder} is gone: ${DATA_FILE} is ${bytes === 0 ? 'empty' : 'missing'}; restore the folder from a backup`,
+    `the store ${folder} has lost its data: ${DATA_FILE} is ${bytes === 0 ? 'empty' : 'missing'}; restore the folder from a backup`,
   )
 }
 
@@ -140,24 +149,24 @@ function compareSums(folder: string, { found, written }: DataFile): void {
   if (found.count === written?.count && found.sum === written.sum) return
   const what =
     written === undefined || found.count === written.count
-      ? 'what it holds is not what was written'
-      : `it holds ${found.count} entries and ${written.count} were written`
+      ? 'its contents do not match the stored checksum'
+      : `expected ${written.count} entries but found ${found.count}`
   throw new StoreError(
     'store-corrupt',
-    `${join(folder, DATA_FILE)} is damaged: ${what}; restore the folder from a backup, or, to go on with what is left, replace "present" by "damaged" in ${join(folder, FORMAT_FILE)}`,
+    `${join(folder, DATA_FILE)} is damaged: ${what}; restore the folder from a backup, or change "present" to "damaged" in ${join(folder, FORMAT_FILE)} to continue with the remaining data`,
   )
 }
 
-/** A folder that holds something, and no `store.json`, belongs to somebody else. */
+/** Rejects a non-empty folder without `store.json`, because it is not a Plenum store. */
 function refuseForeign(folder: string): void {
   const names = namesIn(folder)
   if (names.includes(FORMAT_FILE)) return
-  // What a crash between two steps of `open` may leave.
+  // Ignore the files that a crash during `open` can leave behind.
   const foreign = names.find((name) => !name.startsWith(LOCK_FILE) && name !== `${FORMAT_FILE}.tmp`)
   if (foreign === undefined) return
   throw new StoreError(
     'store-foreign',
-    `${folder} is no store of Plenum and not empty (it holds ${JSON.stringify(foreign)}): choose an empty or new folder`,
+    `${folder} is not a Plenum store and is not empty (it contains ${JSON.stringify(foreign)}): choose an empty or new folder`,
   )
 }
 
@@ -165,7 +174,7 @@ interface Format {
   /** No data has been written yet. */
   readonly isNew: boolean
   readonly version: number
-  /** Somebody has decided to go on with what is left: said once, it counts once. */
+  /** True if the user chose to continue with a damaged store. This applies only to the next open. */
   readonly isDamageAccepted: boolean
 }
 
@@ -180,7 +189,7 @@ function readFormat(folder: string): Format {
   if (version > VERSION) {
     throw new StoreError(
       'store-version',
-      `the store ${folder} is of version ${version}, this Plenum knows versions ${OLDEST} to ${VERSION}: use the Plenum that wrote it, or a later one`,
+      `the store ${folder} has format version ${version}, but this version of Plenum supports ${OLDEST} to ${VERSION}: upgrade to the Plenum version that wrote it, or later`,
     )
   }
   return { isNew: value['data'] === 'new', version, isDamageAccepted: value['data'] === 'damaged' }
@@ -203,12 +212,12 @@ function namesIn(folder: string): string[] {
   }
 }
 
-/** -1 when it is not there. */
+/** Returns the file size, or -1 if the file does not exist. */
 function sizeOf(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.size ?? -1
 }
 
-/** Where another content is made ready. No error when it is not there. */
+/** Removes the folder in which a replacement is prepared, if it exists. */
 export function removeReplacement(folder: string): void {
   rmSync(replacementOf(folder), { recursive: true, force: true })
 }
@@ -224,12 +233,12 @@ export function unreadable(folder: string, cause: unknown): StoreError {
   }
   return new StoreError(
     'store-unreadable',
-    `the store ${folder} cannot be opened: ${why}; check that it is a folder which this user owns`,
+    `cannot open the store ${folder}: ${why}; check that it is a folder owned by the current user`,
     { cause },
   )
 }
 
 function full(folder: string, cause?: unknown): StoreError {
-  const text = `no space left for the store ${folder}: nothing was written; free some space`
+  const text = `no space left for the store ${folder}, so nothing was written: free up some space`
   return new StoreError('store-full', text, cause === undefined ? undefined : { cause })
 }

@@ -1,9 +1,9 @@
 /**
- * An LMDB database as it is at one moment: a read transaction that stays open. Between two pieces no cursor is, so other
- * work of the process goes on.
+ * A point-in-time view of an LMDB database, backed by an open read transaction. No cursor stays open between batches,
+ * so the process can do other work.
  *
- * LMDB frees no page that the transaction may read: the file grows with what is written meanwhile, so nobody may hold one
- * for long.
+ * LMDB cannot reuse pages that the transaction might read, so the file grows with every write while the view is open.
+ * Close it promptly.
  */
 import { type Database, FIRST_KEY, reading } from './database.ts'
 import { replaced } from './errors.ts'
@@ -13,7 +13,7 @@ export function freezeDatabase(database: Database, folder: string, onClose: () =
   const transaction = database.useReadTransaction()
   let isOpen = true
 
-  /** The first piece behind a key. */
+  /** Returns the next batch of entries after the given key. */
   function batchBehind(after: string | undefined): readonly StoredEntry[] {
     if (!isOpen) throw replaced()
     return reading(folder, () => {

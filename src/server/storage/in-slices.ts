@@ -1,16 +1,16 @@
 /**
- * Long walks over the store, in slices, so that other requests get their turn in between.
+ * Helpers that split long scans of the store into slices, yielding to the event loop so that other requests can run.
  *
- * Invariant: nothing here works for more than a few milliseconds at a time, however much there is to walk over.
+ * Invariant: no helper blocks for more than a few milliseconds at a time, regardless of the amount of data.
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import { compareKeys, sortKeys, type Storage } from './storage.ts'
 
-/** What takes a millisecond or two, where each item costs a read and a decryption. */
+/** The slice size for items that each need a read and a decryption. A slice takes 1 to 2 ms. */
 const SLICE = 100
-/** The same of names alone. */
+/** The slice size for listing names without reading their values. */
 const NAMES = 250
-/** The same, to be put in order. */
+/** The slice size for sorting. */
 const RUN = 2000
 
 export async function* inSlices<T>(items: Iterable<T> | AsyncIterable<T>): AsyncGenerator<T> {
@@ -22,7 +22,7 @@ export async function* inSlices<T>(items: Iterable<T> | AsyncIterable<T>): Async
   }
 }
 
-/** The names directly below a prefix, as `Storage.pieces` gives them. */
+/** Yields the names directly under a prefix, in the order of `Storage.pieces`. */
 export async function* namesInSlices(storage: Storage, prefix: string): AsyncGenerator<string> {
   for (const piece of storage.pieces(prefix, SLICE)) {
     yield* piece
@@ -30,20 +30,20 @@ export async function* namesInSlices(storage: Storage, prefix: string): AsyncGen
   }
 }
 
-/** As `Storage.list`, but that of names that come or go meanwhile it may hold those of either moment. */
+/** Like `Storage.list`, except that names added or removed during the listing may or may not be included. */
 export async function listInSlices(storage: Storage, prefix: string): Promise<string[]> {
   const names: string[] = []
   for (const piece of storage.pieces(prefix, NAMES)) {
     names.push(...piece)
-    // A short list is the rule, and done at once.
+    // Most lists are short and finish without yielding to the event loop.
     if (piece.length === NAMES) await turn()
   }
   const sorted = await sortInSlices(names)
-  // One that went and came again may have been given twice.
+  // A name that was removed and re-added during the listing may appear twice.
   return sorted.filter((name, index) => name !== sorted[index - 1])
 }
 
-/** As `sortKeys`, in the same array or another. */
+/** Like `sortKeys`, but the result may be either the same array or a new one. */
 export async function sortInSlices(keys: string[]): Promise<string[]> {
   if (keys.length <= RUN) return sortKeys(keys)
   let runs: string[][] = []

@@ -1,17 +1,16 @@
 /**
- * A storage in one folder on disk, on LMDB.
+ * On-disk storage in one folder, backed by LMDB.
  *
- * Invariant: LMDB syncs data, then the page that makes it current, before a commit resolves or any reader sees it; a
- * commit that fails leaves no trace, and none is begun without room on the disk. All reads of one turn of the event loop
- * see the same state.
+ * Invariant: LMDB syncs the data and then the meta page before a commit resolves or becomes visible. A failed commit
+ * leaves no trace, and no commit starts without enough disk space. All reads in one event loop turn see the same state.
  *
- * Two settings carry that. `overlappingSync: false`: with it, readers would see a commit that may still fail to reach
- * the disk. `eventTurnBatching: false`: with it, lmdb drops a promise of its own, whose rejection on a full disk would
- * end the process.
+ * Two settings ensure this. `overlappingSync: false` stops readers from seeing a commit that could still fail to reach
+ * the disk. `eventTurnBatching: false` avoids an internal lmdb promise whose unhandled rejection on a full disk would
+ * crash the process.
  *
- * And one transaction is under way at a time: of several, lmdb 3.5.6 resolves some whose transaction the disk refused
- * (seen on a busy machine, one run in four). What is committed meanwhile waits, and then shares one transaction and one
- * sync.
+ * Only one transaction runs at a time, because with concurrent transactions lmdb 3.5.6 reports success for some that
+ * the disk rejected (in one of four runs on a busy machine). Commits that arrive in the meantime are queued, and then
+ * share one transaction and one sync.
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import {
@@ -41,10 +40,10 @@ import { prepareReplacement } from './replacement.ts'
 import { checkKey, checkPrefix } from './storage.ts'
 
 const SLASH = 0x2f
-/** A key and this is the first key behind it. */
+/** Appending this byte to a key gives the next possible key. */
 const NUL = Buffer.alloc(1)
 
-/** Creates the folder when it is absent. One process at a time. @throws {StoreError} */
+/** Opens the store, creating the folder if needed. Only one process can have it open at a time. @throws {StoreError} */
 export function openLmdbStorage(options: { readonly folder: string }): PhysicalStorage {
   const { folder } = options
   const held = openStoreFolder(folder)
@@ -60,14 +59,14 @@ export function openLmdbStorage(options: { readonly folder: string }): PhysicalS
 }
 
 function storageOn(opened: Database, folder: string, held: StoreFolder): PhysicalStorage {
-  const underWay = new Set<Promise<unknown>>()
+  const pendingWrites = new Set<Promise<unknown>>()
   const frozen = new Set<FrozenStore>()
-  /** One at a time, and the last one. */
+  /** The most recent replacement. Only one can be active at a time. */
   let replacement: Replacement | undefined
-  /** `undefined` while another content takes its place. */
+  /** `undefined` while a replacement is being installed. */
   let database: Database | undefined = opened
   let group = groupCommits(opened)
-  let bytesUnderWay = 0
+  let pendingBytes = 0
   let exchanging: Promise<void> | undefined
   let closing: Promise<void> | undefined
 
@@ -77,21 +76,21 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
     return database
   }
 
-  /** Waits for writes under way; nothing more is begun. */
-  async function letGo(): Promise<void> {
+  /** Stops accepting new operations, waits for pending writes and closes the database. */
+  async function closeDatabase(): Promise<void> {
     const ending = database
     database = undefined
-    await Promise.allSettled(underWay)
+    await Promise.allSettled(pendingWrites)
     for (const store of frozen) store.close()
     await ending?.close()
   }
 
   async function exchange(swap: () => void): Promise<void> {
-    await letGo()
+    await closeDatabase()
     try {
       swap()
     } finally {
-      // The new content, or the old one where it could not be replaced.
+      // Reopen the database, which has the new contents, or the old ones if the swap failed.
       if (closing === undefined) {
         database = openDatabase(folder)
         group = groupCommits(database)
@@ -102,7 +101,7 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
   async function close(): Promise<void> {
     await Promise.allSettled([exchanging])
     await replacement?.discard()
-    await letGo()
+    await closeDatabase()
     held.release()
   }
 
@@ -135,21 +134,21 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
     },
     async commit(writes) {
       use()
-      // Everything that could throw comes before the batch: one that throws half-way would be written half.
+      // Do everything that can throw before the batch starts, because a batch that throws midway is partially written.
       const prepared = writes.map(prepare)
       if (prepared.length === 0) return
       const bytes = prepared.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)
-      requireRoom(folder, bytesUnderWay + bytes)
-      bytesUnderWay += bytes
+      requireRoom(folder, pendingBytes + bytes)
+      pendingBytes += bytes
       const done = group(prepared)
-      underWay.add(done)
+      pendingWrites.add(done)
       try {
         await done
       } catch (error) {
         throw await writeFailure(error, folder)
       } finally {
-        underWay.delete(done)
-        bytesUnderWay -= bytes
+        pendingWrites.delete(done)
+        pendingBytes -= bytes
       }
     },
     freeze() {
@@ -178,7 +177,10 @@ interface Waiting {
   readonly settle: (outcome: Promise<unknown>) => void
 }
 
-/** Commits in the order in which they come, one transaction after the other; all that wait share the next. */
+/**
+ * Returns a commit function that runs one transaction at a time, in order. All queued commits share the next
+ * transaction.
+ */
 function groupCommits(database: Database): (writes: readonly Prepared[]) => Promise<unknown> {
   let waiting: Waiting[] = []
   let isWriting = false
@@ -187,9 +189,9 @@ function groupCommits(database: Database): (writes: readonly Prepared[]) => Prom
     return writeTogether(database, writes, encodeContentSum(sumAfter(database, writes)))
   }
 
-  /** Never rejects: what fails is handed to those whom it concerns. */
+  /** Writes all queued commits. Never rejects: each failure goes to the callers whose commits it affects. */
   async function writeAll(): Promise<void> {
-    // What else is committed in this turn of the event loop comes along.
+    // Wait one event loop turn, so that other commits from this turn join the transaction.
     await turn()
     while (waiting.length > 0) {
       const together = waiting
@@ -210,12 +212,12 @@ function groupCommits(database: Database): (writes: readonly Prepared[]) => Prom
     })
 }
 
-/** Nothing else is being written while it looks. */
+/** Computes the content checksum after the given writes. No other write may be in progress. */
 function sumAfter(database: Database, writes: readonly Prepared[]): ContentSum {
   const before = database.get(SUM_KEY)
   let sum = before === undefined ? undefined : decodeContentSum(before)
-  if (sum === undefined) throw new Error('the sum over what the store holds is gone')
-  /** Of what these writes have put there so far. */
+  if (sum === undefined) throw new Error("the store's content checksum is missing")
+  /** The digests of the keys changed by earlier writes in this batch. */
   const digests = new Map<string, number | undefined>()
   for (const { key, value } of writes) {
     const name = key.toString('latin1')
@@ -237,8 +239,8 @@ function namesBelow(database: Database, prefix: Buffer): string[] {
 }
 
 /**
- * Gives the next names below a prefix, fewer than asked for at the end. Jumps over everything below a folder once it has
- * met the first key in it. Holds nothing of LMDB's between two calls.
+ * Returns a function that reads the next names under a prefix. It returns fewer than requested at the end. After the
+ * first key in a subfolder, the rest of that subfolder is skipped. No LMDB cursor stays open between calls.
  */
 function walkNames(database: Database, prefix: Buffer): (most: number) => string[] {
   const { start: first, ...range } = rangeBelow(prefix)
@@ -261,12 +263,12 @@ function walkNames(database: Database, prefix: Buffer): (most: number) => string
   }
 }
 
-/** Of every key that starts with `prefix`. */
+/** Returns the range of all keys that start with `prefix`. */
 function rangeBelow(prefix: Buffer): { readonly start: Buffer; readonly end?: Buffer } {
   return prefix.length === 0 ? { start: FIRST_KEY } : { start: prefix, end: behind(prefix) }
 }
 
-/** The first key behind all that start with `prefix`, which ends in a slash. */
+/** Returns the first key after all keys that start with `prefix`, which must end in a slash. */
 function behind(prefix: Buffer): Buffer {
   const end = Buffer.from(prefix)
   end[end.length - 1] = SLASH + 1

@@ -1,14 +1,14 @@
 /**
- * The lock file: one process at a time has a store open.
+ * The lock file, which ensures that only one process has a store open.
  *
  *     server.lock    {"pid":4711,"started":"<boot id>:<start time of the process>"}
  *
- * Invariant: the file appears whole (written elsewhere, then linked), and a lock that a dead process left behind is
- * replaced by exactly one successor: whoever wants to replace it must hold a lock on that very replacement first.
+ * Invariant: the file is created atomically (written under another name, then linked). Exactly one process can replace
+ * a stale lock, because it must first acquire a second lock that is specific to the stale one.
  *
- * A process is known by its number and its start time, so a reused number is not taken for the holder. Where there is no
- * /proc the number alone decides. Not told apart: processes in two containers with process tables of their own that
- * share the folder; the second would take the first for dead. A store belongs to one container.
+ * A process is identified by its PID and start time, so a reused PID is not mistaken for the holder. Without /proc,
+ * only the PID is checked. Containers with separate PID namespaces must not share a store, because each would consider
+ * the other's lock stale.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { linkSync, readFileSync, renameSync, unlinkSync } from 'node:fs'
@@ -18,11 +18,11 @@ import { StoreError, systemCode } from './errors.ts'
 import { writeNewFile } from './files.ts'
 
 export interface Lock {
-  /** Removes the file. No error when it is gone. */
+  /** Removes the lock file, if it still exists. */
   release(): void
 }
 
-/** @throws {StoreError} `store-locked` when a living process holds it */
+/** @throws {StoreError} `store-locked` if a running process holds the lock */
 export function acquireLock(path: string): Lock {
   const mine = JSON.stringify({ pid: process.pid, started: lookAt(process.pid)?.started ?? '' })
   take(path, mine, path)
@@ -33,7 +33,7 @@ export function acquireLock(path: string): Lock {
   }
 }
 
-/** Whether a living process holds it. */
+/** Returns true if a running process holds the lock. */
 export function isLocked(path: string): boolean {
   const held = readLock(path)
   const holder = held === undefined ? undefined : parseHolder(held)
@@ -41,13 +41,13 @@ export function isLocked(path: string): boolean {
 }
 
 function take(path: string, mine: string, shown: string): void {
-  // A temporary name of its own: two threads of one process have the same number.
+  // The temporary name includes a random part, because threads of one process share a PID.
   const draft = `${path}.${process.pid}.${randomBytes(6).toString('hex')}.tmp`
   writeNewFile(draft, mine)
   try {
     while (!linkNew(draft, path)) {
       const held = readLock(path)
-      // Gone between the two calls: try again.
+      // The lock was released between the two calls, so try again.
       if (held === undefined) continue
       refuseIfAlive(held, shown)
       replace(path, held, draft, mine, shown)
@@ -58,7 +58,7 @@ function take(path: string, mine: string, shown: string): void {
   }
 }
 
-/** Replaces a dead holder's lock, unless somebody else has done so meanwhile. */
+/** Replaces a stale lock, unless another process has already replaced it. */
 function replace(path: string, dead: string, draft: string, mine: string, shown: string): void {
   const right = `${path}.${createHash('sha256').update(dead).digest('hex').slice(0, 16)}`
   take(right, mine, shown)
@@ -76,7 +76,7 @@ function refuseIfAlive(held: string, shown: string): void {
   if (holder === undefined) {
     throw new StoreError(
       'store-locked',
-      `${shown} is not a lock file of Plenum: remove it if no server uses this store`,
+      `${shown} is not a Plenum lock file: remove it if no server is using this store`,
     )
   }
   if (!isAlive(holder.pid, holder.started)) return
@@ -90,7 +90,7 @@ function isAlive(pid: number, started: string): boolean {
   try {
     process.kill(pid, 0)
   } catch (error) {
-    // Anything but "no such process" means that there is one.
+    // Any error other than ESRCH (no such process) means that the process exists.
     if (systemCode(error) === 'ESRCH') return false
   }
   const now = lookAt(pid)
@@ -98,16 +98,20 @@ function isAlive(pid: number, started: string): boolean {
 }
 
 interface Sight {
-  /** Boot and start time. */
+  /** The boot ID and the process start time. */
   readonly started: string
-  /** It only waits to be collected: for good in a container whose first process collects none. It holds no files. */
+  /**
+   * True for a zombie process, which has no open files. It stays a zombie forever in a container whose init process
+   * does not reap children.
+   */
   readonly ended: boolean
 }
 
-/** `undefined` where the system does not tell. */
+/** Reads a process's start time and state from /proc. Returns `undefined` if they are unavailable. */
 function lookAt(pid: number): Sight | undefined {
   const stat = readIfThere(`/proc/${pid}/stat`)
-  // The second field is the command's name in parentheses and may hold anything; state is the 3rd, start time the 22nd.
+  // Field 2 is the command name in parentheses and may contain any character. The state is field 3 and the start time
+  // is field 22.
   const fields = stat?.slice(stat.lastIndexOf(')') + 2).split(' ')
   const start = fields?.[19]
   if (start === undefined) return undefined
@@ -128,7 +132,7 @@ function parseHolder(text: string): { readonly pid: number; readonly started: st
   }
 }
 
-/** False when `path` exists already. */
+/** Links `draft` to `path`. Returns false if `path` already exists. */
 function linkNew(draft: string, path: string): boolean {
   try {
     linkSync(draft, path)
@@ -148,7 +152,7 @@ function readIfThere(path: string): string | undefined {
     return readFileSync(path, 'utf8')
   } catch (error) {
     if (systemCode(error) === 'ENOENT' || systemCode(error) === 'ESRCH') return undefined
-    // /proc may be hidden: then nothing is known of that process.
+    // /proc may be inaccessible, in which case the process's details are unknown.
     if (path.startsWith('/proc/')) return undefined
     throw error
   }

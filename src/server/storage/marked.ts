@@ -1,7 +1,7 @@
 /**
- * Entries that nobody can roll back one by one (S46): each is a value and a mark, which name the same revision and are
- * written in one commit. Whoever can write the disk and puts back an older value, or an older mark, or removes one of
- * the two, is found out at the next read.
+ * Entries with rollback detection (S46). Each entry is stored as a value and a separate mark, which contain the same
+ * revision and are written in one commit. If someone with disk access restores an older value or mark, or deletes
+ * either one, the next read detects it.
  *
  *     <values><path>   +--------+---------------------+-----------+
  *                      | 1      | revision, 8 bytes   | the value |     big-endian
@@ -10,19 +10,19 @@
  *                      | 1      | revision, 8 bytes   |
  *                      +--------+---------------------+
  *
- * The first byte is the version of the format. Not found out: both put back together, and an entry that is gone whole.
+ * The first byte is the format version. Restoring or deleting both the value and the mark is not detected.
  */
 import type { Storage, Write } from './storage.ts'
 import { listInSlices } from './in-slices.ts'
 
-/** A value and its mark contradict each other, or are of a format that this server does not know. */
+/** Thrown when a value and its mark do not match, or use an unsupported format. */
 export class MarkedEntryError extends Error {
   readonly code = 'marked-entry'
 }
 
 export interface MarkedOptions {
   readonly storage: Storage
-  /** Prefixes of the keys; each ends in `/`, neither lies below the other. */
+  /** The key prefixes for values and marks. Each ends in `/`, and neither may be nested in the other. */
   readonly values: string
   readonly marks: string
   /** Unix milliseconds. */
@@ -34,14 +34,17 @@ const HEADER_BYTES = 9
 
 export class MarkedEntries {
   readonly #options: MarkedOptions
-  /** Of the last write: no two of one process are alike. */
+  /** The revision of the last write. Revisions are unique within a process. */
   #revision = 0
 
   constructor(options: MarkedOptions) {
     this.#options = options
   }
 
-  /** Whether anything lies there, without judging it: what is damaged can be replaced and removed. */
+  /**
+   * Returns true if a value or mark exists. Neither is validated, so that a damaged entry can still be replaced or
+   * deleted.
+   */
   has(path: string): boolean {
     const { storage, values, marks } = this.#options
     return storage.get(values + path) !== undefined || storage.get(marks + path) !== undefined
@@ -49,30 +52,33 @@ export class MarkedEntries {
 
   /** @throws {MarkedEntryError} */
   get(path: string): Buffer | undefined {
-    // A commit may become visible between the two reads: a pair that does not match is read once more.
+    // A commit may become visible between reading the value and the mark, so retry once on a mismatch.
     const pair = this.#pair(path)
     const { value, mark } = matches(pair) ? pair : this.#pair(path)
     if (value === undefined && mark === undefined) return undefined
     if (value === undefined || mark === undefined || revisionOf(value) !== revisionOf(mark)) {
       throw new MarkedEntryError(
-        'a stored entry and its mark contradict each other: one was lost or replaced by an older one; restore the store from a backup, or write or delete the entry',
+        'a stored entry does not match its revision mark, so one of them was lost or rolled back: restore the store from a backup, or overwrite or delete the entry',
       )
     }
     return value.subarray(HEADER_BYTES)
   }
 
-  /** Names directly below a folder, sorted; others have their turn meanwhile. `folder` is empty or ends in `/`. */
+  /**
+   * Returns the sorted names directly under a folder, without blocking other requests. `folder` is empty or ends in
+   * `/`.
+   */
   list(folder: string): Promise<string[]> {
     return listInSlices(this.#options.storage, this.#options.values + folder)
   }
 
-  /** Reads one name at most. */
+  /** Returns true if there are no entries. Reads at most one name. */
   isEmpty(): boolean {
     const [first] = this.#options.storage.pieces(this.#options.values, 1)
     return first === undefined
   }
 
-  /** Resolves when it is durable. */
+  /** Writes an entry and resolves once it is durable. */
   put(path: string, value: Uint8Array): Promise<void> {
     const { storage, values, marks, now } = this.#options
     this.#revision = Math.max(this.#revision + 1, now(), this.#newest(path) + 1)
@@ -85,7 +91,7 @@ export class MarkedEntries {
     ])
   }
 
-  /** The writes that remove an entry, for a commit of the caller's. */
+  /** Returns the writes that delete an entry, for the caller to commit. */
   removal(path: string): Write[] {
     const { values, marks } = this.#options
     return [
@@ -99,7 +105,9 @@ export class MarkedEntries {
     return { value: bytesOf(storage.get(values + path)), mark: bytesOf(storage.get(marks + path)) }
   }
 
-  /** What a new revision must lie above, also when the clock has gone back. */
+  /**
+   * Returns the entry's highest stored revision. A new revision must exceed it, even if the clock has gone backwards.
+   */
   #newest(path: string): number {
     const { value, mark } = this.#pair(path)
     return Math.max(value === undefined ? 0 : revisionOf(value), mark === undefined ? 0 : revisionOf(mark))
@@ -122,7 +130,9 @@ function bytesOf(bytes: Uint8Array | undefined): Buffer | undefined {
 
 function revisionOf(bytes: Buffer): number {
   if (bytes.length < HEADER_BYTES || bytes.readUInt8(0) !== FORMAT) {
-    throw new MarkedEntryError(`a stored entry is not of format ${FORMAT}: a newer server wrote it, run that one`)
+    throw new MarkedEntryError(
+      `a stored entry is not in format ${FORMAT} because a newer version of the server wrote it: upgrade the server`,
+    )
   }
   return Number(bytes.readBigUInt64BE(1))
 }

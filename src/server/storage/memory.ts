@@ -1,7 +1,8 @@
 /**
- * A storage in memory, for tests and for a server that is to forget everything.
+ * In-memory storage, for tests and for servers that should not persist data.
  *
- * A tree of folders beside a flat map: `get` is one look-up, and `list` touches nothing but the folder it names.
+ * It maintains both a flat map and a folder tree, so `get` is a single lookup and `list` only visits the requested
+ * folder.
  */
 import { replaced, StorageClosedError } from './errors.ts'
 import { type FrozenStore, inBatches, type PhysicalStorage, type Replacement, type StoredEntry } from './physical.ts'
@@ -12,12 +13,12 @@ interface Folder {
   readonly folders: Map<string, Folder>
 }
 
-/** `content`: what it holds from the beginning. */
+/** Creates an in-memory storage, with `content` as its initial entries. */
 export function createMemoryStorage(content: readonly StoredEntry[] = []): PhysicalStorage {
-  /** Values are never changed, only replaced: whoever holds one keeps it as it was. */
+  /** Values are replaced but never mutated, so existing references to them stay valid. */
   let entries = new Map<string, Uint8Array>()
   let root = newFolder()
-  /** Another one for each content that takes the place of all there is. */
+  /** Changes whenever a replacement is installed, which invalidates frozen views. */
   let identity = {}
   let closed = false
 
@@ -62,7 +63,7 @@ export function createMemoryStorage(content: readonly StoredEntry[] = []): Physi
       checkPrefix(prefix)
       return inPieces(() => folderBelow(root, prefix), most)
     },
-    // Async, so that a refusal is a rejected promise; all of it happens before the first await of the caller.
+    // Async so that errors become rejections. The writes are still applied synchronously.
     async commit(writes) {
       use()
       for (const { key } of writes) checkKey(key)
@@ -121,7 +122,7 @@ function frozenIn(stored: readonly StoredEntry[], isThere: () => boolean): Froze
   }
 }
 
-/** Sets and Maps may change while they are walked. */
+/** Yields a folder's names in batches. The folder may change between batches, which Set and Map iterators allow. */
 function* inPieces(find: () => Folder | undefined, most: number): Generator<readonly string[]> {
   const folder = find()
   if (folder === undefined) return
@@ -165,7 +166,7 @@ function folderBelow(root: Folder, prefix: string): Folder | undefined {
   return findFolder(root, prefix === '' ? [] : prefix.slice(0, -1).split('/'))
 }
 
-/** A folder that holds nothing any more goes too. */
+/** Removes a key from the tree, along with any folders that become empty. */
 function removeLeaf(root: Folder, path: readonly string[], name: string): void {
   findFolder(root, path)?.leaves.delete(name)
   for (let depth = path.length; depth > 0; depth -= 1) {

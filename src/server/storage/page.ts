@@ -1,26 +1,24 @@
-/**
- * Lists in pieces, and whole trees in order: what lies above `Storage.list` and costs no more than what it gives.
- */
+/** Pagination and ordered recursive listing, built on `Storage.list`. Folders are listed only as they are needed. */
 import { compareKeys } from './storage.ts'
 
-/** The names behind `after`, which need not be there; at most `limit` of them, 0 sets no bound. */
+/** A page of at most `limit` names that sort after `after`, which need not exist. A limit of 0 means no limit. */
 export interface Page {
   readonly after: string
   readonly limit: number
 }
 
-/** Names directly below a folder, in the order of `Storage.list`. */
+/** Lists the names directly under a folder, in the order of `Storage.list`. */
 type List = (folder: string) => readonly string[]
-/** The same, as `listInSlices` gives them. */
+/** An asynchronous `List`, such as `listInSlices`. */
 type UnhurriedList = (folder: string) => Promise<readonly string[]>
 
-/** Of names in order. */
+/** Returns one page of a sorted list of names. */
 export function pageOf(names: readonly string[], { after, limit }: Page): string[] {
   const rest = after === '' ? [...names] : names.filter((name) => compareKeys(name, after) > 0)
   return limit > 0 ? rest.slice(0, limit) : rest
 }
 
-/** Every key below a folder, relative to it, in the order of their bytes; a page of them. */
+/** Returns one page of all keys under a folder, relative to the folder and in byte order. */
 export async function scanPage(list: UnhurriedList, folder: string, { after, limit }: Page): Promise<string[]> {
   const keys: string[] = []
   for await (const key of keysInSlices(list, folder, after)) {
@@ -31,8 +29,8 @@ export async function scanPage(list: UnhurriedList, folder: string, { after, lim
 }
 
 /**
- * Every key below a folder, relative to it, in the order of their bytes, from behind `after` on. A folder is listed when
- * it is come to, and one that lies before `after` not at all.
+ * Yields all keys under a folder that sort after `after`, relative to the folder and in byte order. Subfolders are
+ * listed lazily, and are skipped if they sort entirely before `after`.
  */
 export async function* keysInSlices(list: UnhurriedList, folder = '', after = '', within = ''): AsyncGenerator<string> {
   for (const name of await list(folder + within)) {
@@ -46,7 +44,7 @@ export async function* keysInSlices(list: UnhurriedList, folder = '', after = ''
   }
 }
 
-/** Every key at once, in the same order: of a few. */
+/** Synchronously yields all keys in byte order. Use it only for small trees. */
 export function* keysBelow(list: List, within = ''): Generator<string> {
   for (const name of list(within)) {
     if (name.endsWith('/')) yield* keysBelow(list, within + name)

@@ -1,6 +1,6 @@
 /**
- * What a storage that owns its bytes can do beside reading and writing them: stand still for whoever copies it, and be
- * replaced as a whole. LMDB and memory can; views of them cannot.
+ * The extra operations of a physical storage backend: freezing a point-in-time view, and replacing all contents. LMDB
+ * and memory storage support them, but storage views do not.
  */
 import type { Storage } from './storage.ts'
 
@@ -9,43 +9,42 @@ export interface StoredEntry {
   readonly value: Uint8Array
 }
 
-/** All that was committed when it was made, whatever is committed later. */
+/** A point-in-time view of a store. Later commits do not affect it. */
 export interface FrozenStore {
   /**
-   * Every entry, in the order of the keys' bytes, in pieces of about 1 MiB; can be asked for again. Its values are the
-   * storage's own: read, not changed.
-   * @throws {StoreError} `store-replaced` when the storage was replaced or closed meanwhile
+   * Yields all entries in key byte order, in batches of about 1 MiB. Can be called repeatedly. The values belong to the
+   * storage and must not be modified.
+   * @throws {StoreError} `store-replaced` if the storage has been replaced or closed
    */
   batches(): Iterable<readonly StoredEntry[]>
-  /** Until then the storage keeps what it would have freed. No error when it is closed already. */
+  /** Releases the view, so that the storage can free old data. Safe to call more than once. */
   close(): void
 }
 
-/** Another content, which lies beside the present one until it takes its place. */
+/** New contents for a store, kept separate from the current contents until they are installed. */
 export interface Replacement {
-  /** Keys ascend over all calls. @throws {StoreError} `store-full`, `store-unreadable` */
+  /** Adds entries. Keys must be in ascending order across all calls. @throws {StoreError} */
   add(entries: readonly StoredEntry[]): Promise<void>
   get(key: string): Uint8Array | undefined
   /**
-   * Takes the place of all that is there, in one step that a crash does not split. What was being written before is
-   * finished before; meanwhile, and for frozen stores from then on, the answer is `store-replaced`. The caller sees to it
-   * that nobody goes on with what belongs to the old content.
+   * Replaces the store's contents atomically, even across a crash. Pending writes finish first. Operations during the
+   * swap, and any later use of existing frozen views, fail with `store-replaced`. The caller must discard all state
+   * derived from the old contents.
    */
   install(): Promise<void>
-  /** Instead of `install`. */
+  /** Discards the replacement without installing it. */
   discard(): Promise<void>
 }
 
 export interface PhysicalStorage extends Storage {
   freeze(): FrozenStore
-  /** One at a time. @throws {StoreError} `store-full`, `store-unreadable` */
+  /** Starts a replacement. Only one can be active at a time. @throws {StoreError} */
   prepareReplacement(): Replacement
 }
 
-/** Bytes of one piece. */
 const BATCH_BYTES = 1024 * 1024
 
-/** Pieces of `entries`, made as they are asked for. */
+/** Lazily groups `entries` into batches of about `BATCH_BYTES`. */
 export function* inBatches(entries: Iterable<StoredEntry>): Generator<readonly StoredEntry[]> {
   let batch: StoredEntry[] = []
   let bytes = 0

@@ -1,10 +1,10 @@
 /**
- * Another content for a store's folder, in `replacement/` below it until it is whole and on the disk; then one rename puts
- * it in the place of `data.mdb`.
+ * Replaces the contents of an on-disk store. The new data is written to `replacement/` in the store's folder. Once it
+ * is complete and synced, a single rename replaces `data.mdb`.
  *
- * Invariant: whenever the process dies, `data.mdb` is the old content or the new one. What lies in `replacement/` counts
- * for nothing and is removed when the store is next opened. Nothing is touched there once the store is closed, for by then
- * another process may have it open.
+ * Invariant: after a crash at any point, `data.mdb` has either the old or the new contents. Anything left in
+ * `replacement/` is removed when the store is next opened. That folder is not touched after the store is closed,
+ * because another process may have opened the store.
  */
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'
@@ -16,7 +16,7 @@ import { makePrivateFolder } from './files.ts'
 import { removeReplacement, replacementOf, requireRoom, unreadable } from './folder.ts'
 import type { Replacement } from './physical.ts'
 
-/** `exchange` closes the store's own database, calls `swap`, and opens what is there then. */
+/** Starts a replacement. `exchange` must close the store's database, call `swap`, and then reopen the database. */
 export function prepareReplacement(folder: string, exchange: (swap: () => void) => Promise<void>): Replacement {
   const place = replacementOf(folder)
   requireRoom(folder, 0)

@@ -1,14 +1,14 @@
 /**
- * A storage that holds back its writes: reads see them, the storage below does not, until `release` writes them all in
- * one atomic commit. For initialisation, which touches many places and must happen as a whole or not at all.
+ * A storage that buffers its writes until `release` commits them all atomically to the underlying storage. Reads see
+ * the buffered writes. Used for initialisation, which writes many keys and must be all or nothing.
  *
- * One writer. It does not own the storage below: `close` drops what is held back and leaves that one open.
+ * Only one writer is supported. `close` discards the buffered writes and leaves the underlying storage open.
  */
 import { StorageClosedError } from './errors.ts'
 import { checkKey, checkPrefix, sortKeys, type Storage, type Write } from './storage.ts'
 
 export interface StagedStorage extends Storage {
-  /** Writes everything held back to the storage below, and holds back anew from then on. */
+  /** Commits all buffered writes to the underlying storage. Later writes are buffered again. */
   release(): Promise<void>
 }
 
@@ -30,7 +30,7 @@ export function stageStorage(lower: Storage): StagedStorage {
     return sortKeys([...names])
   }
 
-  /** Whether a name of the storage below is still there when the staged deletions are done. */
+  /** Returns true if a name in the underlying storage still exists after the staged deletions. */
   function survives(prefix: string, name: string): boolean {
     const path = prefix + name
     if (!name.endsWith('/')) return staged.get(path)?.kind !== 'delete'
@@ -63,7 +63,7 @@ export function stageStorage(lower: Storage): StagedStorage {
       }
       return count
     },
-    /** What is held back is little. */
+    /** Builds the whole list up front, because a staged storage contains little data. */
     *pieces(prefix, most) {
       use()
       checkPrefix(prefix)

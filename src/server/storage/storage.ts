@@ -1,12 +1,12 @@
 /**
- * Storage: where bytes rest. A sorted map from text keys to bytes, with atomic, durable batches.
+ * The storage interface: a sorted map from string keys to bytes, with atomic, durable batch writes.
  *
- * The one contract between the engines and what lies below: an engine sees a barrier view, the barrier sees LMDB or
- * memory, and all three are a `Storage`. `storage.case.ts` is the suite that each implementation passes.
+ * Every layer uses this interface. An engine uses a barrier view, and the barrier uses LMDB or memory. Each
+ * implementation must pass the test suite in `storage.case.ts`.
  *
- * Keys are `/`-separated, without a leading or trailing slash, and hold no empty, `.` or `..` segment: `checkKey`
- * refuses them again here, whatever the layers above have checked (S7). Reads are synchronous: both implementations
- * answer from memory or from a memory map, and a promise per read would cost more than the read.
+ * Keys are `/`-separated, have no leading or trailing slash, and contain no empty, `.` or `..` segments. `checkKey`
+ * enforces this even if higher layers have already checked (S7). Reads are synchronous, because both backends read from
+ * memory or a memory map, and a promise per read would cost more than the read itself.
  */
 export type Write =
   | { readonly kind: 'put'; readonly key: string; readonly value: Uint8Array }
@@ -14,44 +14,47 @@ export type Write =
 
 export interface Storage {
   /**
-   * The bytes at `key`, `undefined` when there is none; a copy that the caller may keep and change. Throws when the
-   * bytes cannot be trusted; never "absent" then.
+   * Returns a copy of the value at `key`, which the caller may keep and modify, or `undefined` if the key does not
+   * exist. A corrupt value throws and is never reported as missing.
    */
   get(key: string): Uint8Array | undefined
 
   /**
-   * The names directly below `prefix` (which is empty or ends in `/`), in byte order; a name with keys below it ends in
-   * `/`, and a name that is both stands twice (`a`, `a/`). An unknown prefix gives an empty list.
+   * Returns the names directly under `prefix` (empty or ending in `/`), in byte order. Folder names end in `/`, and a
+   * name that is both a key and a folder appears twice (`a`, `a/`). An unknown prefix returns an empty list.
    */
   list(prefix: string): string[]
 
-  /** How many keys lie below `prefix` (as in `list`), at any depth; reads none of them. */
+  /** Counts the keys under `prefix` at any depth, without reading their values. */
   count(prefix: string): number
 
   /**
-   * The same names in pieces of at most `most`, in an order of the storage's own; each is read when it is asked for, and
-   * costs by its own length, not by that of the list. Changes are allowed meanwhile: a name that stays is given once, one
-   * that comes or goes may be given or not.
+   * Yields the same names as `list`, in batches of at most `most` and in no guaranteed order. Each batch is read on
+   * demand, at a cost that depends only on its own size. Concurrent changes are allowed: an unchanged name is yielded
+   * exactly once, and an added or removed name may or may not be yielded.
    */
   pieces(prefix: string, most: number): Iterable<readonly string[]>
 
   /**
-   * All writes, or none of them. When the promise resolves they survive a crash (fsync), and `get` and `list` see them;
-   * until then a reader sees either the old or the new state of the whole batch. A rejected promise means that nothing
-   * was written. Deleting an absent key is no error. The bytes are copied before this returns.
+   * Applies all writes atomically. Once the promise resolves, they are durable (fsync) and visible to `get` and `list`.
+   * Until then, readers see either none or all of the batch. If the promise rejects, nothing was written. Deleting a
+   * missing key is not an error. The values are copied before this call returns.
    */
   commit(writes: readonly Write[]): Promise<void>
 
-  /** Waits for writes under way, then releases what is held. Every later call throws. */
+  /** Waits for pending writes, then releases all resources. Any later call throws. */
   close(): Promise<void>
 }
 
-/** A key that no layer may accept. The text holds the reason and not the key. */
+/** Thrown for an invalid storage key. The message includes the reason but not the key. */
 export class StorageKeyError extends Error {
   readonly code = 'storage-key'
 }
 
-/** Bytes of UTF-8: what LMDB takes with pages of 4 KiB. The same for every storage, so that a test in memory finds it. */
+/**
+ * The maximum key length in UTF-8 bytes, which is LMDB's limit with 4 KiB pages. It applies to every backend, so
+ * in-memory tests also catch violations.
+ */
 export const MAX_KEY_LENGTH = 1978
 
 const SLASH = 0x2f
@@ -63,8 +66,8 @@ const DOT = 0x2e
  */
 export function checkKey(key: string): void {
   if (key === '') throw new StorageKeyError('empty storage key')
-  if (key.includes('\0')) throw new StorageKeyError('storage key holds a NUL')
-  // It would be stored as U+FFFD, and two keys would become one.
+  if (key.includes('\0')) throw new StorageKeyError('storage key contains a NUL character')
+  // A lone surrogate would be stored as U+FFFD, so different keys could collide.
   if (!key.isWellFormed()) throw new StorageKeyError('storage key is not well-formed Unicode')
   if (key.length * 3 > MAX_KEY_LENGTH && Buffer.byteLength(key) > MAX_KEY_LENGTH) {
     throw new StorageKeyError(`storage key is longer than ${MAX_KEY_LENGTH} bytes`)
@@ -84,14 +87,17 @@ function checkSegments(key: string): void {
   }
 }
 
-/** @throws {StorageKeyError} for a prefix that is neither empty nor a key and a slash */
+/** @throws {StorageKeyError} unless the prefix is empty or a valid key followed by a slash */
 export function checkPrefix(prefix: string): void {
   if (prefix === '') return
   if (!prefix.endsWith('/')) throw new StorageKeyError('storage prefix does not end in a slash')
   checkKey(prefix.slice(0, -1))
 }
 
-/** Orders keys and names by their bytes in UTF-8, which is by code points; JavaScript's own order is by UTF-16 units. */
+/**
+ * Compares keys by their UTF-8 bytes, which is code point order. JavaScript's default order uses UTF-16 code units
+ * instead.
+ */
 export function compareKeys(a: string, b: string): number {
   const length = Math.min(a.length, b.length)
   for (let at = 0; at < length; at += 1) {
@@ -102,12 +108,15 @@ export function compareKeys(a: string, b: string): number {
   return a.length - b.length
 }
 
-/** Sorts in place, in the order of the bytes. Without surrogates that is V8's own order of texts, which is far quicker. */
+/**
+ * Sorts keys in place, in byte order. If there are no surrogates, the default sort gives the same order and is much
+ * faster.
+ */
 export function sortKeys(keys: string[]): string[] {
   return keys.some((key) => /[\ud800-\udfff]/.test(key)) ? keys.sort(compareKeys) : keys.sort()
 }
 
-/** Surrogates stand for code points above all that one unit can hold. */
+/** Ranks surrogates above all other code units, because they encode code points above U+FFFF. */
 function codePointRank(unit: number): number {
   return unit >= 0xd800 && unit <= 0xdfff ? unit + 0x10000 : unit
 }

@@ -1,16 +1,18 @@
 /**
- * Everything that a store on disk holds at one moment, for whoever looks at it or copies it: also while another process has
- * it open.
+ * Reads all entries of an on-disk store for inspection or copying, even while another process has it open.
  *
- * Invariant: the store is as it was, and nobody is kept out meanwhile. Where nobody has it open its file is read, and
- * checked on the way; else LMDB reads beside the one that writes, and shows the state of one commit.
+ * Invariant: the store is neither modified nor locked. If it is not in use, the data file is read and validated
+ * directly. Otherwise it is opened read-only through LMDB, which gives a consistent view of one commit.
  */
 import { openDatabase } from './database.ts'
 import { isInUse, readStoreFolder, unreadable } from './folder.ts'
 import { freezeDatabase } from './frozen.ts'
 import type { StoredEntry } from './physical.ts'
 
-/** In order. Empty where there is no store, or nothing was written to it. @throws {StoreError} */
+/**
+ * Returns all entries in key order, or an empty list if the store does not exist or has no data.
+ * @throws {StoreError}
+ */
 export async function readStored(folder: string): Promise<readonly StoredEntry[]> {
   if (isInUse(folder)) return readBeside(folder)
   const entries: StoredEntry[] = []
@@ -18,7 +20,7 @@ export async function readStored(folder: string): Promise<readonly StoredEntry[]
     readStoreFolder(folder, (key, value) => entries.push({ key: key.toString('utf8'), value }))
     return entries
   } catch (error) {
-    // Opened meanwhile: it changed while it was read, and what looks like damage is none.
+    // Another process opened the store during the read, so the error is due to concurrent changes rather than damage.
     if (isInUse(folder)) return readBeside(folder)
     throw error
   }

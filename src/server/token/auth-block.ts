@@ -1,7 +1,10 @@
-/** The `auth` block that tells a client of its token. */
+/** Builds the `auth` block that describes a token to a client. */
 import type { AuthBlock, TokenEntry } from '../logical/logical.ts'
 
-/** `clientToken` is empty where the endpoint must not show it; `ttl` in seconds, 0 for a token that does not expire. */
+/**
+ * Pass an empty `clientToken` if the endpoint must not reveal the token. `ttl` is in seconds, and 0 means that the
+ * token does not expire.
+ */
 export function authBlock(clientToken: string, entry: TokenEntry, ttl: number): AuthBlock {
   return {
     clientToken,

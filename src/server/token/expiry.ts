@@ -1,8 +1,8 @@
 /**
- * Which tokens are due: the index `expiry/<hour>/<second>/<id>`, walked from its beginning.
+ * Finds expired tokens by scanning the index `expiry/<hour>/<second>/<id>` from the start.
  *
- * Invariant: looking for what is due costs by what is due, not by how many tokens live. The hours that hold any are
- * remembered, so a look at nothing due touches no storage.
+ * Invariant: the cost of a scan depends on the number of expired tokens, not on the number of live ones. The hours that
+ * have entries are cached, so a check that finds no due hour does not read storage.
  */
 import type { Storage } from '../storage/storage.ts'
 import { hourOf, secondOf } from './record.ts'
@@ -21,17 +21,20 @@ export class ExpiryIndex {
     this.#hours = new Set(storage.list('expiry/').map((name) => name.slice(0, -1)))
   }
 
-  /** To be told of every token that gets an expiry time, before it is stored. */
+  /** Records an expiry time. Must be called before storing any token with a new expiry time. */
   note(expireTime: number | null): void {
     if (expireTime !== null) this.#hours.add(hourOf(expireTime))
   }
 
-  /** How many there are in all. */
+  /** Returns the total number of index entries. */
   count(): number {
     return this.#storage.count('expiry/')
   }
 
-  /** Entries whose second has begun, oldest first, at most `limit`. Some may not be due for a part of that second. */
+  /**
+   * Returns up to `limit` entries that expire in or before the current second, oldest first. Some may still have a
+   * fraction of a second left.
+   */
   due(now: number, limit: number): Due[] {
     const found: Due[] = []
     for (const hour of [...this.#hours].sort()) {

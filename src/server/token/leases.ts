@@ -1,8 +1,9 @@
 /**
- * Leases, as far as there are any here: each token that expires is one, under the path that made it
- * (`auth/approle/login/h<HMAC of the token>`).
+ * Token leases, the only kind of lease on this server. Each token that expires is a lease under the path that created
+ * it (`auth/approle/login/h<HMAC of the token>`).
  *
- * It holds nothing of its own: to end a lease is to end its token, with all below it. No engine gives leases of secrets.
+ * Leases have no state of their own: revoking a lease revokes its token and that token's descendants. No engine issues
+ * leases for secrets.
  */
 import type { TokenEntry } from '../logical/logical.ts'
 import { sortInSlices } from '../storage/in-slices.ts'
@@ -15,13 +16,16 @@ export class TokenLeases {
     this.#tokens = tokens
   }
 
-  /** The token of a lease. */
+  /** Returns the token for a lease ID. */
   find(leaseId: string): TokenEntry | undefined {
     const entry = this.#tokens.byId(leaseId.slice(leaseId.lastIndexOf('/') + 1))
     return entry !== undefined && entry.expireTime !== null && leaseIdOf(entry) === leaseId ? entry : undefined
   }
 
-  /** What lies directly below a prefix, which is empty or ends in `/`; sorted, folders with their slash. Reads all tokens. */
+  /**
+   * Returns the sorted names directly under a prefix (empty or ending in `/`). Folder names end in a slash. Scans all
+   * tokens.
+   */
   async namesBelow(prefix: string): Promise<string[]> {
     const names = new Set<string>()
     for await (const entry of this.#tokens.expiring()) {
@@ -33,13 +37,16 @@ export class TokenLeases {
     return sortInSlices([...names])
   }
 
-  /** Nothing happens when there is no such lease. */
+  /** Revokes a lease. Does nothing if the lease does not exist. */
   async revoke(leaseId: string): Promise<void> {
     const entry = this.find(leaseId)
     if (entry !== undefined) await this.#tokens.revoke(entry)
   }
 
-  /** Ends every lease in a folder (`auth/approle/login`), or the one of exactly that name. Reads all tokens. */
+  /**
+   * Revokes the lease with exactly this ID, or else every lease under this prefix (`auth/approle/login`), which scans
+   * all tokens.
+   */
   async revokeBelow(prefix: string): Promise<void> {
     const one = this.find(prefix)
     if (one !== undefined) return this.#tokens.revoke(one)
@@ -49,13 +56,16 @@ export class TokenLeases {
     }
   }
 
-  /** Removes what no token needs any more. */
+  /** Removes expired tokens and leftover token data. */
   tidy(): Promise<void> {
     return this.#tokens.tidy()
   }
 }
 
-/** The path of a list ends in a slash. */
+/**
+ * Returns a token's lease ID. The token's path has a trailing slash if it was created by a list request, so that slash
+ * is removed.
+ */
 function leaseIdOf({ path, id }: TokenEntry): string {
   return `${withoutSlash(path)}/${id}`
 }

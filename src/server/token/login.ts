@@ -1,4 +1,4 @@
-/** From what a login handler grants to the token that it becomes (S3, S19). Pure. */
+/** Converts a login handler's grant into the token to create (S3, S19). Pure. */
 import { invalidRequest } from '../logical/errors.ts'
 import type { AuthGrant } from '../logical/logical.ts'
 import type { NewToken } from './new-token.ts'
@@ -8,13 +8,16 @@ import { calculateTtl, type LeaseTtl } from './ttl.ts'
 export interface LoginOptions {
   /** The request's path: `auth/approle/login`. */
   readonly path: string
-  /** `auth/approle/` */
+  /** The auth mount's path, such as `auth/approle/`. */
   readonly mountPoint: string
   /** Effective lease TTLs of the mount. */
   readonly ttl: LeaseTtl
-  /** The mount's own wish (`default-batch`, `service`, ...). Default: none. */
+  /** The token type configured on the mount (`default-batch`, `service`, ...), if any. */
   readonly tokenType?: string
-  /** Whose login it is; asked once it is clear that there will be a token (S19). Default: nobody's. */
+  /**
+   * Returns the entity ID for the login. Called only after the grant has been validated (S19). If omitted, the token
+   * has no entity.
+   */
   readonly entity?: () => string | Promise<string>
 }
 
@@ -23,7 +26,7 @@ export interface PlannedToken {
   readonly warnings: readonly string[]
 }
 
-/** @throws {LogicalError} 400 when the grant asks for what no login may give */
+/** @throws {LogicalError} 400 if the grant requests something that a login may not have, such as the root policy */
 export function planLogin(grant: AuthGrant, options: LoginOptions, now: number): PlannedToken {
   const granted = sanitizePolicies(grant.policies)
   if (isRoot(granted)) throw invalidRequest('auth methods cannot create root tokens')
@@ -59,7 +62,10 @@ export function planLogin(grant: AuthGrant, options: LoginOptions, now: number):
   return { token, warnings }
 }
 
-/** `approle`, `userpass-bob`; of a mount at `auth/people/here/` it is `people-here-bob`. */
+/**
+ * Builds a display name such as `approle` or `userpass-bob`. For a mount at `auth/people/here/`, the result is
+ * `people-here-bob`.
+ */
 function displayNameOf(mountPoint: string, name: string): string {
   const mount = mountPoint
     .replace(/^auth\//, '')
@@ -68,7 +74,10 @@ function displayNameOf(mountPoint: string, name: string): string {
   return name === '' ? mount : `${mount}-${name}`
 }
 
-/** `service` and `batch` on the mount decide; its `default-…` counts where the role has no wish. */
+/**
+ * Chooses the token type. A mount type of `service` or `batch` always wins. A `default-…` mount type applies only if
+ * the role does not set a type.
+ */
 function typeOf(role: AuthGrant['tokenType'], mount: string): 'service' | 'batch' {
   if (mount === 'service' || mount === 'batch') return mount
   if (role !== 'default') return role

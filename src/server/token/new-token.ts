@@ -1,6 +1,8 @@
 import type { TokenEntry } from '../logical/logical.ts'
 
-/** A token that is to be. Durations in seconds; `ttl` 0 for one that does not expire. */
+/**
+ * The properties of a token to create. Durations are in seconds, and a `ttl` of 0 means that the token does not expire.
+ */
 export interface NewToken {
   readonly type: 'service' | 'batch'
   /** `undefined` for an orphan. */
@@ -17,8 +19,8 @@ export interface NewToken {
   readonly boundCidrs: readonly string[]
   readonly entityId: string
   readonly noDefaultPolicy: boolean
-  /** The token role that it is made with. Default: none. */
+  /** The token role that the token is created with, if any. */
   readonly role?: string
-  /** A token text of the caller's choice. Default: a random one. */
+  /** A token value chosen by the caller. Default: a random value. */
   readonly text?: string
 }

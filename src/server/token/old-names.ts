@@ -1,31 +1,31 @@
 /**
- * The names that `token_*` settings had before they were called so, which roles and users may still be written with.
- * Pure.
+ * Supports the deprecated names of the `token_*` settings, which are still accepted when writing roles and users. Pure.
  *
- * Invariant: the new name beats the old one. A setting is shown under its old name as well where it was last written so.
+ * Invariant: the new name takes precedence over the old one. If a setting was last written under its old name, it is
+ * returned under both names.
  */
 import type { Fields } from '../logical/declared-fields.ts'
 import type { JsonObject } from '../logical/logical.ts'
 import { showTokenSettings, TOKEN_FIELDS, type TokenSettings } from './token-settings.ts'
 import { isGiven } from '../logical/fields.ts'
 
-/** From the old name to the new one: `{ policies: 'token_policies' }`. */
+/** Maps each old name to its new name: `{ policies: 'token_policies' }`. */
 export type OldNames<Old extends string> = Readonly<Record<Old, `token_${string}`>>
 
 /** Which settings were last written under their old name. */
 export type OldNamesUsed<Old extends string> = Readonly<Record<Old, boolean>>
 
-/** The old names as fields of their own. */
+/** Returns field declarations for the old names. */
 export function oldNameFields(names: OldNames<string>): Fields {
   return Object.fromEntries(
     Object.entries(names).map(([old, name]) => [
       old,
-      { type: TOKEN_FIELDS[name]?.type ?? 'string', about: `The older name of ${name}.`, deprecated: true },
+      { type: TOKEN_FIELDS[name]?.type ?? 'string', about: `Deprecated alias of ${name}.`, deprecated: true },
     ]),
   )
 }
 
-/** The request's fields, with what was given under old names alone under the new ones too. */
+/** Returns the request's fields, copying each value that was sent only under an old name to its new name. */
 export function underNewNames(data: JsonObject, names: OldNames<string>): JsonObject {
   const renamed: JsonObject = Object.assign(Object.create(null) as JsonObject, data)
   for (const [old, name] of Object.entries(names)) {
@@ -46,7 +46,7 @@ export function oldNamesUsed<Old extends string>(
   return used
 }
 
-/** The settings under the old names that were used; what is not set is left out. */
+/** Returns the settings that were written under old names, keyed by those names. Unset values are omitted. */
 export function showOldNames<Old extends string>(
   settings: TokenSettings,
   names: OldNames<Old>,

@@ -1,14 +1,14 @@
-/** Names of policies on their way into a token: one spelling, sorted, no duplicates (S3, S39). */
+/** Normalizes a token's policy names: lower case, sorted and without duplicates (S3, S39). */
 import { invalidRequest } from '../logical/errors.ts'
 
 export const ROOT = 'root'
 export const DEFAULT = 'default'
 
-/** Of policies that the server gives out itself and nobody may ask for. */
+/** The policy of wrapping tokens. Only the server can assign it. */
 export const RESPONSE_WRAPPING = 'response-wrapping'
 const UNASSIGNABLE = [RESPONSE_WRAPPING]
 
-/** Trimmed, lower case, sorted. `root` is never beside others. */
+/** Trims, lower-cases, deduplicates and sorts policy names. If `root` is among them, only `root` is returned. */
 export function sanitizePolicies(names: readonly string[]): string[] {
   const clean = new Set(names.map((name) => name.trim().toLowerCase()).filter((name) => name !== ''))
   return clean.has(ROOT) ? [ROOT] : [...clean].sort()
@@ -22,12 +22,12 @@ export function isRoot(policies: readonly string[]): boolean {
   return policies.includes(ROOT)
 }
 
-/** Nobody else can have this policy: such a token holds one answer and nothing more. */
+/** Returns true for a wrapping token. No other token can have the `response-wrapping` policy. */
 export function isWrapping({ policies }: { readonly policies: readonly string[] }): boolean {
   return policies.length === 1 && policies[0] === RESPONSE_WRAPPING
 }
 
-/** @throws {LogicalError} 400 for a policy that only the server gives out */
+/** @throws {LogicalError} 400 for a policy that only the server can assign */
 export function refuseUnassignable(policies: readonly string[]): void {
   const refused = UNASSIGNABLE.find((name) => policies.includes(name))
   if (refused !== undefined) throw invalidRequest(`cannot assign policy ${JSON.stringify(refused)}`)

@@ -1,38 +1,38 @@
 /**
- * How tokens are written down.
+ * The storage layout of tokens.
  *
  *     id/<h + HMAC of the token>   the record of a service token, as JSON:
  *         { "version": 1, "type": "service", "accessor", "parent", "orphan", "policies", "path", "meta",
  *           "displayName", "numUses", "creationTime", "creationTtl", "expireTime", "explicitMaxTtl", "period",
  *           "renewable", "lastRenewal", "boundCidrs", "entityId", "noDefaultPolicy", "role" }
- *         numUses: uses left, 0 unlimited, -1 the last one is spent. Times are unix milliseconds, durations seconds.
+ *         numUses: uses left, 0 for unlimited, -1 once used up. Times are Unix milliseconds, durations seconds.
  *     accessor/<h + HMAC of the accessor>      the id
  *     parent/<id of the parent>/<id>           empty
- *     expiry/<hour>/<second>/<id>              empty; unix hours and seconds, zero-padded
- *     cubbyhole/<id>/...                       what the token keeps for itself (engines/cubbyhole); goes with it
- *     revoking/<id>                            empty; what is left below this token is to be removed
- *     wrapped/<id>                             what a wrapping token holds, see wrapping.ts; goes with the token
+ *     expiry/<hour>/<second>/<id>              empty; Unix hours and seconds, zero-padded
+ *     cubbyhole/<id>/...                       the token's private data (engines/cubbyhole), deleted with it
+ *     revoking/<id>                            empty; this token's descendants still have to be removed
+ *     wrapped/<id>                             a wrapping token's response (wrapping.ts), deleted with it
  *     salt                                     see salt.ts
  *
- * A batch token is the same record without a place in the store: `hvb.` + base64url of the encrypted JSON.
+ * A batch token is not stored. The token itself is the same record: `hvb.` followed by the encrypted JSON in base64url.
  */
 import type { TokenEntry } from '../logical/logical.ts'
 import type { Write } from '../storage/storage.ts'
 import { isWrapping } from './policies.ts'
 import { BATCH_PREFIX } from './token-text.ts'
 
-/** What lies in the store cannot be read as a token. Nothing is guessed: the request fails. */
+/** Thrown when a stored token cannot be read. The request then fails. */
 export class TokenRecordError extends Error {
   readonly code = 'token-record'
 }
 
 export interface TokenCipher {
   encrypt(context: string, plain: Uint8Array): Buffer
-  /** `undefined` when the bytes are not ours or were altered. */
+  /** Returns `undefined` if the bytes were not encrypted by this server or have been modified. */
   decrypt(context: string, bytes: Uint8Array): Buffer | undefined
 }
 
-/** Folder of a folder for each token that keeps something. */
+/** The prefix for cubbyholes, with one subfolder for each token that stores data. */
 export const KEPT = 'cubbyhole/'
 const VERSION = 1
 const BATCH_CONTEXT = 'batch-token'
@@ -44,7 +44,7 @@ function encodeRecord(entry: TokenEntry): Buffer {
   return Buffer.from(JSON.stringify({ version: VERSION, ...entry, id: undefined }))
 }
 
-/** @throws {TokenRecordError} for another format than this version's */
+/** @throws {TokenRecordError} if the record has an unsupported format version */
 export function decodeRecord(id: string, bytes: Uint8Array): TokenEntry {
   const { version, ...entry } = JSON.parse(Buffer.from(bytes).toString('utf8')) as StoredToken
   if (version !== VERSION)
@@ -56,11 +56,11 @@ export function sealBatchToken(entry: TokenEntry, cipher: TokenCipher): string {
   return BATCH_PREFIX + cipher.encrypt(BATCH_CONTEXT, encodeRecord(entry)).toString('base64url')
 }
 
-/** `undefined` for what this server did not make, or what was altered in any way (S38). */
+/** Decrypts a batch token. Returns `undefined` if this server did not issue it or it was modified in any way (S38). */
 export function openBatchToken(token: string, cipher: TokenCipher): TokenEntry | undefined {
   const text = token.slice(BATCH_PREFIX.length)
   const bytes = Buffer.from(text, 'base64url')
-  // The decoder is lenient; only the one spelling that we gave out counts.
+  // The base64url decoder is lenient, so accept only the exact encoding that was issued.
   if (text === '' || bytes.toString('base64url') !== text) return undefined
   const plain = cipher.decrypt(BATCH_CONTEXT, bytes)
   return plain === undefined ? undefined : decodeRecord('', plain)
@@ -98,7 +98,10 @@ export function putRecord(entry: TokenEntry): Write {
   return { kind: 'put', key: recordKey(entry.id), value: encodeRecord(entry) }
 }
 
-/** Indexes first: a store that applied only the beginning would hold garbage, not a token that cannot be revoked. */
+/**
+ * Returns the writes that store a token. Indexes come first, so a partial write would leave stray index entries rather
+ * than a token that cannot be revoked.
+ */
 export function insertWrites(entry: TokenEntry, accessorName: string, more: readonly Write[]): Write[] {
   return [
     ...more,

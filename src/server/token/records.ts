@@ -1,10 +1,11 @@
 /**
- * The stored tokens: reading with a bounded cache, and the writes that keep record and indexes together.
+ * Reads and writes stored tokens, with a bounded cache.
  *
- * Invariant: record, accessor, parent and expiry index of a token change in one atomic commit, and what it keeps in its
- * cubbyhole goes in the one that removes it. The cache holds only
- * what the store holds: it follows each commit. It relies on commits being applied in the order in which they were
- * asked for. Whether a token may still be used is decided above (`token-store.ts`).
+ * Invariant: a token's record and its accessor, parent and expiry indexes change in one atomic commit, and its
+ * cubbyhole is deleted in the same commit as the token. The cache is updated after each commit, so it always matches
+ * the store. This relies on commits being applied in the order in which they were requested.
+ *
+ * `token-store.ts` decides whether a token is still valid.
  */
 import { LRUCache } from 'lru-cache'
 import type { TokenEntry } from '../logical/logical.ts'
@@ -25,9 +26,12 @@ import {
 } from './record.ts'
 import type { Salt } from './salt.ts'
 
-/** Tokens kept decoded. */
+/** The maximum number of decoded tokens to cache. */
 const CACHED = 10_000
-/** Tokens in one commit of a large removal: a few milliseconds, after which others have their turn. */
+/**
+ * The number of tokens removed per commit in a large removal. Each commit takes a few milliseconds, and other requests
+ * run in between.
+ */
 const CHUNK = 50
 
 export class TokenRecords {
@@ -56,7 +60,9 @@ export class TokenRecords {
     return entry
   }
 
-  /** A batch token's record, which costs a decryption; kept under its name as a service token's is. */
+  /**
+   * Returns a batch token's record. It is cached by salted HMAC, like a service token's, to avoid decrypting it again.
+   */
   readBatch(token: string, open: () => TokenEntry | undefined): TokenEntry | undefined {
     const name = this.idOf(token)
     const known = this.#cache.get(name)
@@ -71,7 +77,10 @@ export class TokenRecords {
     return id === undefined ? undefined : this.read(Buffer.from(id).toString('utf8'))
   }
 
-  /** Every stored token, without filling the cache, letting others have their turn. One removed meanwhile is left out. */
+  /**
+   * Yields every stored token without filling the cache or blocking other requests. Tokens removed during the scan are
+   * skipped.
+   */
   async *all(): AsyncGenerator<TokenEntry> {
     for await (const id of namesInSlices(this.#storage, 'id/')) {
       const bytes = this.#storage.get(recordKey(id))
@@ -79,7 +88,7 @@ export class TokenRecords {
     }
   }
 
-  /** How many there are; reads none of them. */
+  /** Counts the stored tokens without reading them. */
   count(): number {
     return this.#storage.count('id/')
   }
@@ -88,19 +97,19 @@ export class TokenRecords {
     return this.#storage.list(childrenPrefix(id))
   }
 
-  /** `more` is written together with the record. */
+  /** Stores a new token. The writes in `more` are part of the same commit. */
   async insert(entry: TokenEntry, more: readonly Write[]): Promise<void> {
     await this.#storage.commit(insertWrites(entry, this.#salt.name(entry.accessor), more))
     this.#cache.set(entry.id, entry)
   }
 
-  /** `more` is written together with the record. */
+  /** Updates a stored token. The writes in `more` are part of the same commit. */
   async replace(before: TokenEntry, after: TokenEntry, more: readonly Write[] = []): Promise<void> {
     await this.#storage.commit([...moveExpiry(before, after), ...more, putRecord(after)])
     this.#cache.set(after.id, after)
   }
 
-  /** Removes tokens and all below them, leaves first, so that an interrupted removal can be taken up again. */
+  /** Removes tokens and all their descendants, leaves first, so that an interrupted removal can be resumed. */
   async removeTrees(roots: readonly string[]): Promise<number> {
     const pending: TokenEntry[] = []
     let removed = 0
@@ -119,7 +128,7 @@ export class TokenRecords {
     return removed
   }
 
-  /** Makes orphans of the tokens directly below one and writes `more` in the same commit. */
+  /** Turns a token's direct children into orphans. The writes in `more` are part of the same commit. */
   async orphanChildren(id: string, more: readonly Write[] = []): Promise<void> {
     const children = this.children(id)
     const orphans = children
@@ -131,19 +140,19 @@ export class TokenRecords {
     for (const orphan of orphans) this.#cache.set(orphan.id, orphan)
   }
 
-  /** The writes that remove one token and what it keeps, for a commit of the caller's. */
+  /** Returns the writes that remove a token and its cubbyhole, for the caller to commit. */
   removal(entry: TokenEntry): Write[] {
     return [...this.keptRemoval(entry.id), ...removeWrites(entry, this.#salt.name(entry.accessor))]
   }
 
-  /** The writes that empty a token's cubbyhole. */
+  /** Returns the writes that empty a token's cubbyhole. */
   keptRemoval(id: string): Write[] {
     const prefix = keptPrefix(id)
     const keys = keysBelow((folder) => this.#storage.list(prefix + folder))
     return Array.from(keys, (key) => ({ kind: 'delete', key: prefix + key }))
   }
 
-  /** After a commit that removed it. */
+  /** Evicts a token from the cache. Call it after a commit that removed the token. */
   forget(id: string): void {
     this.#cache.delete(id)
   }
@@ -157,7 +166,10 @@ export class TokenRecords {
     this.#salt.erase()
   }
 
-  /** The children of a token come in pieces, as it may have very many. */
+  /**
+   * Yields the token IDs of each tree, children before parents. Children are read in batches, because a token can have
+   * very many.
+   */
   *#leavesFirst(roots: readonly string[]): Generator<string> {
     const open = (id: string): { id: string; below: Generator<string> } => ({ id, below: this.#below(id) })
     for (const root of roots) {

@@ -1,9 +1,9 @@
-/** How a token's life is extended. Pure. */
+/** Computes a token's renewal. Pure. */
 import { invalidRequest } from '../logical/errors.ts'
 import type { TokenEntry } from '../logical/logical.ts'
 import { calculateTtl, type LeaseTtl } from './ttl.ts'
 
-/** What the auth method that issued the token says now. Seconds; 0: nothing of its own. */
+/** The current TTL settings of the auth method that issued the token, in seconds. 0 means not set. */
 export interface RenewalTerms {
   readonly ttl: number
   readonly maxTtl: number
@@ -19,7 +19,7 @@ export interface Renewal {
   readonly warnings: readonly string[]
 }
 
-/** @throws {LogicalError} 400 when the token is not renewable or has reached its limit */
+/** @throws {LogicalError} 400 if the token is not renewable or has reached its maximum TTL */
 export function planRenewal(entry: TokenEntry, increment: number, terms: RenewalTerms, now: number): Renewal {
   if (!entry.renewable || entry.expireTime === null) throw invalidRequest('lease is not renewable')
   const { seconds, warnings } = calculateTtl({

@@ -1,9 +1,9 @@
 /**
- * Salted names: how a secret becomes a storage key that does not give it away.
+ * Derives storage keys from secrets with a salted HMAC, so that a key does not reveal its secret.
  *
- * Invariant: the salt is random per view, stored once at `salt` (32 raw bytes) and never changed; losing it loses every
- * token and secret-id below the view. Looking a secret up by its HMAC is also what keeps comparisons from leaking by
- * their timing (S27).
+ * Invariant: each storage view has its own random salt, stored once at `salt` (32 raw bytes) and never changed. Losing
+ * the salt invalidates every token and secret ID in that view. Looking up secrets by HMAC also prevents timing leaks in
+ * comparisons (S27).
  */
 import { createHmac } from 'node:crypto'
 import type { Storage } from '../storage/storage.ts'
@@ -18,7 +18,7 @@ export class Salt {
     this.#bytes = bytes
   }
 
-  /** `undefined` while nothing has been stored below this view. */
+  /** Reads the view's salt, or returns `undefined` if none has been stored yet. */
   static read(storage: Storage): Salt | undefined {
     const bytes = storage.get(KEY)
     return bytes === undefined ? undefined : new Salt(Buffer.from(bytes))
@@ -32,12 +32,12 @@ export class Salt {
     return new Salt(Buffer.from(bytes))
   }
 
-  /** `h` and 64 hexadecimal digits. */
+  /** Returns `h` followed by the secret's HMAC as 64 hexadecimal digits. */
   name(secret: string): string {
     return `h${createHmac('sha256', this.#bytes).update(secret).digest('hex')}`
   }
 
-  /** Every later name is a wrong one. */
+  /** Zeroes the salt. After this, `name` no longer returns valid keys. */
   erase(): void {
     this.#bytes.fill(0)
   }

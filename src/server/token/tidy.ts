@@ -1,7 +1,8 @@
 /**
- * Removes what no token needs any more: tokens below a parent that is gone, cubbyholes and index entries without a token.
+ * Removes leftover token data: tokens whose parent no longer exists, and cubbyholes and index entries without a token.
  *
- * Normal work leaves none of it. It is for stores that lost entries some other way, and for the operator's peace.
+ * Normal operation leaves no such data. Tidying repairs a store that lost entries in some other way, and is safe to run
+ * as a precaution.
  */
 import type { Storage, Write } from '../storage/storage.ts'
 import { namesInSlices } from '../storage/in-slices.ts'

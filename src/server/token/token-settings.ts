@@ -1,7 +1,8 @@
 /**
- * The `token_*` settings that roles and users of every auth method share.
+ * The `token_*` settings shared by the roles and users of every auth method.
  *
- * Pure: request fields in, settings out. Absent fields keep their value, so one function serves create and update.
+ * Pure: converts request fields to settings. Omitted fields keep their current value, so one function handles both
+ * create and update.
  */
 import { boolField, intField, signedDurationField, stringField, stringListField } from '../logical/fields.ts'
 import { parseCidrs } from '../logical/cidr.ts'
@@ -10,7 +11,7 @@ import type { Fields } from '../logical/declared-fields.ts'
 import type { JsonObject } from '../logical/logical.ts'
 import { sanitizePolicies } from './policies.ts'
 
-/** Durations in seconds; 0 stands for the mount's own. */
+/** Durations are in seconds, and 0 means that the mount's setting applies. */
 export interface TokenSettings {
   readonly policies: readonly string[]
   readonly ttl: number
@@ -35,25 +36,28 @@ export const DEFAULT_TOKEN_SETTINGS: TokenSettings = {
   type: 'default',
 }
 
-/** What `readTokenSettings` reads. */
+/** The request fields that `readTokenSettings` accepts. */
 export const TOKEN_FIELDS: Fields = {
-  token_policies: { type: 'list', about: 'Policies that tokens from a login get, beside `default`.' },
-  token_ttl: { type: 'duration', about: 'How long tokens live at first; 0 for as long as the mount says.' },
+  token_policies: { type: 'list', about: 'Policies to attach to issued tokens, in addition to `default`.' },
+  token_ttl: { type: 'duration', about: "The initial TTL of issued tokens, or 0 to use the mount's default." },
   token_max_ttl: {
     type: 'duration',
-    about: 'How long tokens can be kept alive by renewals; 0 for the limit of the mount.',
+    about: "The maximum lifetime of issued tokens including renewals, or 0 to use the mount's maximum.",
   },
   token_explicit_max_ttl: {
     type: 'duration',
-    about: 'An age that no token outlives, periodic ones included; 0 for none.',
+    about: 'A hard limit on the lifetime of issued tokens, including periodic ones, or 0 for no limit.',
   },
-  token_period: { type: 'duration', about: 'Makes periodic tokens: every renewal gives them this long again.' },
-  token_num_uses: { type: 'int', about: 'How many requests a token is good for; 0 for any number.' },
-  token_bound_cidrs: { type: 'list', about: 'Networks that logins must come from, and that tokens can be used from.' },
-  token_no_default_policy: { type: 'bool', about: 'Whether tokens are made without the policy `default`.' },
+  token_period: {
+    type: 'duration',
+    about: 'If set, issued tokens are periodic, and each renewal resets their TTL to this period.',
+  },
+  token_num_uses: { type: 'int', about: 'The number of requests that an issued token can make, or 0 for unlimited.' },
+  token_bound_cidrs: { type: 'list', about: 'CIDR blocks from which clients can log in and use the issued tokens.' },
+  token_no_default_policy: { type: 'bool', about: 'Whether to omit the `default` policy from issued tokens.' },
   token_type: {
     type: 'string',
-    about: 'The type of the tokens: `service`, `batch`, or `default` for that of the mount.',
+    about: "The type of issued tokens: `service`, `batch`, or `default` to use the mount's setting.",
   },
 }
 
@@ -66,7 +70,10 @@ const TYPES: ReadonlyMap<string, TokenSettings['type']> = new Map([
   ['default-batch', 'batch'],
 ])
 
-/** @throws {LogicalError} 400 with Vault's text for each value or combination that cannot be */
+/**
+ * Applies the request's `token_*` fields to the current settings.
+ * @throws {LogicalError} 400 with Vault's message for an invalid value or combination
+ */
 export function readTokenSettings(
   data: JsonObject,
   current: TokenSettings,
@@ -93,7 +100,7 @@ export function readTokenSettings(
   return { settings, warnings: pointless ? [`${typeText} has no useful meaning; adjusting to ${type}`] : [] }
 }
 
-/** As a role's answer shows them. */
+/** Formats the settings for a role's API response. */
 export function showTokenSettings(settings: TokenSettings): JsonObject {
   return {
     token_bound_cidrs: [...settings.boundCidrs],

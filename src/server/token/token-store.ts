@@ -1,15 +1,15 @@
 /**
- * The tokens: who may act, until when, and how often.
+ * The token store: creates, looks up, renews and revokes tokens.
  *
  * Invariants:
- * - The token itself is never stored, only its salted HMAC (`record.ts` draws what is).
- * - A token is alive while it has not expired, has uses left, is not being revoked, and, unless it is an orphan, its
- *   parent is alive. `lookup` asks all of it each time, so whatever lies below a dead token is dead at once, also after
- *   a crash in the middle of a revocation: the first commit of that ends the token itself and leaves a mark, by which
- *   the next start finishes the rest (S40).
- * - Uses are counted one after the other and stored before the request goes on (S37).
+ * - Only a token's salted HMAC is stored, never the token itself (`record.ts` shows the layout).
+ * - A token is valid if it has not expired, has uses left, is not being revoked, and is either an orphan or has a valid
+ *   parent. `lookup` checks all of this every time, so a token's descendants become invalid as soon as it does.
+ * - Revocation survives a crash. Its first commit deletes the token and writes a marker, which the next startup uses to
+ *   remove the descendants (S40).
+ * - Uses are counted one at a time, and are stored before the request continues (S37).
  *
- * Not here: what entities are (`identity`), wrapped answers (`wrapping.ts`). Secrets have no leases.
+ * Entities are handled in `identity` and wrapped responses in `wrapping.ts`. Secrets have no leases.
  */
 import type { AuthBlock, AuthGrant, TokenEntry } from '../logical/logical.ts'
 import { invalidRequest, permissionDenied } from '../logical/errors.ts'
@@ -29,22 +29,22 @@ import { BATCH_PREFIX, newAccessor, newServiceToken } from './token-text.ts'
 import { Turns } from '../../base/concurrency/index.ts'
 
 export interface IssuedToken {
-  /** In clear: this is the only time it can be had. */
+  /** The token in plaintext. It cannot be retrieved again later. */
   readonly token: string
   readonly entry: TokenEntry
 }
 
 export interface TokenStoreOptions {
-  /** A view of its own. */
+  /** A storage view used only for tokens. */
   readonly storage: Storage
   readonly cipher: TokenCipher
   readonly now: () => number
   readonly random: (bytes: number) => Buffer
 }
 
-/** Of `numUses`: the last use is spent. 0 would mean unlimited. */
+/** The `numUses` value of a token that has no uses left. 0 would mean unlimited. */
 const SPENT = -1
-/** Tokens looked at in one `sweep`. */
+/** The maximum number of tokens checked in one `sweep`. */
 const SWEEP = 1000
 
 export class TokenStore {
@@ -52,7 +52,10 @@ export class TokenStore {
   readonly #records: TokenRecords
   readonly #expiry: ExpiryIndex
   readonly #turns = new Turns()
-  /** Ids of tokens that are on their way out, dead from the first moment: with all below them, or alone. */
+  /**
+   * The IDs of tokens being revoked, which are invalid immediately. The value says whether their descendants are
+   * revoked too.
+   */
   readonly #revoking = new Map<string, 'tree' | 'alone'>()
   readonly #renewals = new Map<string, (entry: TokenEntry) => RenewalTerms>()
   #closed = false
@@ -63,7 +66,7 @@ export class TokenStore {
     this.#expiry = new ExpiryIndex(options.storage)
   }
 
-  /** Finishes what an interrupted revocation left behind. */
+  /** Opens the token store and completes any interrupted revocations. */
   static async open(options: TokenStoreOptions): Promise<TokenStore> {
     const store = new TokenStore(options, await Salt.open(options.storage, options.random))
     for (const id of options.storage.list('revoking/')) await store.#removeBelow(id)
@@ -90,8 +93,9 @@ export class TokenStore {
   }
 
   /**
-   * Whoever asks has decided that the token may be. What lies `beside` a service token is written in the same commit.
-   * @throws {LogicalError} 403 when the parent died meanwhile, 400 when a chosen token text is taken
+   * Creates a token. The caller must already have authorized it. For a service token, the writes returned by `beside`
+   * are part of the same commit.
+   * @throws {LogicalError} 403 if the parent is no longer valid, 400 if a caller-chosen token value already exists
    */
   async create(wanted: NewToken, beside: (id: string) => readonly Write[] = () => []): Promise<IssuedToken> {
     const { random, now, cipher } = this.#options
@@ -124,7 +128,7 @@ export class TokenStore {
     return { token, entry }
   }
 
-  /** `undefined` for a token that is unknown, expired, spent, revoked, or below one that is. */
+  /** Returns a token's entry, or `undefined` if the token or any ancestor is unknown, expired, used up or revoked. */
   lookup(token: string): TokenEntry | undefined {
     if (token === '' || this.#closed) return undefined
     const entry = token.startsWith(BATCH_PREFIX)
@@ -139,33 +143,36 @@ export class TokenStore {
     return entry !== undefined && this.#isAlive(entry) ? entry : undefined
   }
 
-  /** `id` as in `TokenEntry`: whoever knows it does not know the token. */
+  /** Looks up a valid token by `TokenEntry.id`, which does not reveal the token itself. */
   byId(id: string): TokenEntry | undefined {
     if (!/^h[\da-f]{64}$/.test(id) || this.#closed) return undefined
     const entry = this.#records.read(id)
     return entry !== undefined && this.#isAlive(entry) ? entry : undefined
   }
 
-  /** Every live service token that has an end. Reads them all, and lets others have their turn meanwhile. */
+  /** Yields every valid service token that has an expiry time. Scans all tokens without blocking other requests. */
   async *expiring(): AsyncGenerator<TokenEntry> {
     for await (const entry of this.#records.all()) {
       if (entry.expireTime !== null && this.#isAlive(entry)) yield entry
     }
   }
 
-  /** Service tokens, and how many of them have an end; also those whose time is over and that are still to be removed. */
+  /**
+   * Counts the stored service tokens, and those with an expiry time. Includes expired tokens that have not been removed
+   * yet.
+   */
   count(): { readonly stored: number; readonly expiring: number } {
     return { stored: this.#records.count(), expiring: this.#expiry.count() }
   }
 
-  /** Of every live service token; sorted. Reads them all, and lets others have their turn meanwhile. */
+  /** Returns the sorted accessors of all valid service tokens. Scans all tokens without blocking other requests. */
   async accessors(): Promise<string[]> {
     const accessors: string[] = []
     for await (const entry of this.#records.all()) if (this.#isAlive(entry)) accessors.push(entry.accessor)
     return sortInSlices(accessors)
   }
 
-  /** Spends one use. `undefined` when none was left. */
+  /** Consumes one use of a token. Returns `undefined` if it has no uses left. */
   useOnce({ id }: TokenEntry): Promise<TokenEntry | undefined> {
     return this.#turns.run(id, async () => {
       const before = this.#records.read(id)
@@ -173,19 +180,19 @@ export class TokenStore {
       if (before.numUses === 0) return before
       const last = before.numUses === 1
       const after = { ...before, numUses: last ? SPENT : before.numUses - 1 }
-      // Spent and not yet revoked is a state that must end after a crash too.
+      // On the last use, also write the revocation marker, so that the token is removed even after a crash.
       await this.#records.replace(before, after, last ? [markWrite(revokingKey(id))] : [])
       return after
     })
   }
 
   /**
-   * Changes what a token keeps below `cubbyhole/<id>/`, in turns with what else happens to it: nothing is kept for a token
-   * that is gone, and what was on its way when the token went is removed again.
-   * @throws {LogicalError} 403 when the token is gone
+   * Runs a change to a token's cubbyhole, serialized with other operations on that token. If the token becomes invalid
+   * during the change, its cubbyhole is emptied again.
+   * @throws {LogicalError} 403 if the token is no longer valid
    */
   changeKept({ id }: TokenEntry, change: () => Promise<void>): Promise<void> {
-    // The request that spends the last use may still keep something, for as long as it lasts.
+    // The request that consumes the last use may still write to the cubbyhole, until the token is revoked.
     const isThere = (): boolean => {
       const entry = this.#records.read(id)
       return entry !== undefined && this.#isAlive(this.isSpent(entry) ? { ...entry, numUses: 0 } : entry)
@@ -200,8 +207,8 @@ export class TokenStore {
   }
 
   /**
-   * A new token in place of one that nothing lies below, in one commit. `undefined` when that one is gone, or somebody
-   * else came first. What lies `beside` the new one is written in the same commit.
+   * Replaces a childless token with a new one in a single commit, which also includes the writes returned by `beside`.
+   * Returns `undefined` if the old token is no longer valid or has already been replaced.
    */
   replace(
     { id }: TokenEntry,
@@ -222,8 +229,8 @@ export class TokenStore {
   }
 
   /**
-   * Ends a token and all below it. When it resolves nothing of them is left.
-   * @throws {LogicalError} 400 for a batch token, which ends only with its time or its parent
+   * Revokes a token and all its descendants. Resolves once they have all been removed.
+   * @throws {LogicalError} 400 for a batch token, which stays valid until it expires or its parent becomes invalid
    */
   async revoke(entry: TokenEntry): Promise<void> {
     refuseBatch(entry, 'revoked')
@@ -239,12 +246,12 @@ export class TokenStore {
     })
   }
 
-  /** Ends a token; those directly below it become orphans and live on. */
+  /** Revokes a token and turns its direct children into orphans. */
   async revokeOrphan(entry: TokenEntry): Promise<void> {
     refuseBatch(entry, 'revoked')
     const { id } = entry
     await this.#whileRevoking(id, 'alone', async () => {
-      // The children's own changes must not cross with this one.
+      // Lock the children too, so that their own updates cannot interleave with this one.
       const inTurns = [id, ...this.#records.children(id)].reduceRight<() => Promise<void>>(
         (next, key) => () => this.#turns.run(key, next),
         async () => {
@@ -254,24 +261,30 @@ export class TokenStore {
         },
       )
       await inTurns()
-      // A child may have been on its way into the store meanwhile.
+      // Run again, in case a child was being stored at the same time.
       await this.#records.orphanChildren(id)
     })
   }
 
-  /** Ends every stored token made below a path (`auth/approle/`): the end of an auth mount. Reads all tokens. */
+  /**
+   * Revokes every stored token created under a path (`auth/approle/`), when that auth mount is removed. Scans all
+   * tokens.
+   */
   async revokeByPath(prefix: string): Promise<void> {
     for await (const entry of this.#records.all()) {
       if (entry.path.startsWith(prefix)) await this.revoke(entry)
     }
   }
 
-  /** What an auth method says about the renewal of its tokens, which it may also refuse. `mountPoint` ends in `/`. */
+  /**
+   * Registers the callback that provides an auth mount's renewal terms. The callback may also reject a renewal.
+   * `mountPoint` ends in `/`.
+   */
   onRenewal(mountPoint: string, terms: (entry: TokenEntry) => RenewalTerms): void {
     this.#renewals.set(mountPoint, terms)
   }
 
-  /** An auth method has another path from now on. */
+  /** Moves the renewal callback when an auth method is remounted. */
   moveRenewals(from: string, to: string): void {
     const terms = this.#renewals.get(from)
     if (terms === undefined) return
@@ -279,7 +292,10 @@ export class TokenStore {
     this.#renewals.set(to, terms)
   }
 
-  /** `increment` in seconds; 0: as the issuer says. @throws {LogicalError} for a token that cannot be renewed */
+  /**
+   * Renews a token. `increment` is in seconds, and 0 uses the issuing auth method's TTL.
+   * @throws {LogicalError} if the token cannot be renewed
+   */
   async renew(entry: TokenEntry, increment: number): Promise<Renewal> {
     refuseBatch(entry, 'renewed')
     const { id } = entry
@@ -303,7 +319,7 @@ export class TokenStore {
     return { auth: authBlock(token, entry, planned.token.ttl), warnings: planned.warnings }
   }
 
-  /** Removes tokens whose time is over, with all below them; a bounded number a call. Resolves with how many went. */
+  /** Removes a limited batch of expired tokens, along with their descendants. Resolves with the number removed. */
   async sweep(now: number): Promise<number> {
     const due = this.#expiry.due(now, SWEEP)
     const expired: string[] = []
@@ -318,13 +334,13 @@ export class TokenStore {
     return this.#records.removeTrees(expired)
   }
 
-  /** Removes expired tokens, and whatever has lost what it belongs to. */
+  /** Removes all expired tokens and any leftover token data. */
   async tidy(): Promise<void> {
     while ((await this.sweep(this.#options.now())) > 0);
     await tidyTokens(this.#options.storage, this.#records)
   }
 
-  /** On seal: nothing of the tokens stays in memory, and none is known any more. */
+  /** Clears all token state from memory when the server is sealed. Later lookups find no tokens. */
   reset(): void {
     this.#closed = true
     this.#records.clear()
@@ -332,7 +348,7 @@ export class TokenStore {
     this.#renewals.clear()
   }
 
-  /** Removes what is left of a token and of those below it, then the mark. */
+  /** Removes what remains of a token and its descendants, then deletes the revocation marker. */
   async #removeBelow(id: string): Promise<void> {
     await this.#records.removeTrees([id])
     await this.#records.commit([{ kind: 'delete', key: revokingKey(id) }])
@@ -347,7 +363,7 @@ export class TokenStore {
     }
   }
 
-  /** What the caller knows of the parent may be old. */
+  /** Checks that the parent is still valid. It is read again, because the caller's copy may be stale. */
   #checkParent(parent: TokenEntry | undefined): void {
     if (parent === undefined) return
     const stored = this.#records.read(parent.id)

@@ -1,11 +1,11 @@
-/** The texts of tokens and accessors. What is random comes from `random`; every character is equally likely. */
+/** Generates token and accessor strings from the bytes of `random`. Every character is equally likely. */
 const BASE62 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789'
-/** Bytes from here on would make the first characters likelier: they are thrown away. */
+/** Bytes at or above this value are discarded, to avoid modulo bias. */
 const UNBIASED = 256 - (256 % BASE62.length)
 const LENGTH = 24
 
 export const SERVICE_PREFIX = 'hvs.'
-/** Characters of a token that nobody chose. */
+/** The length of a generated service token. */
 export const SERVICE_TOKEN_LENGTH: number = SERVICE_PREFIX.length + LENGTH
 export const BATCH_PREFIX = 'hvb.'
 

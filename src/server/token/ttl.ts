@@ -1,6 +1,6 @@
 /**
- * How long a token lives: Vault's TTL arithmetic. Pure; durations in whole seconds, times in unix milliseconds.
- * Increments count from now, limits from the time of issue.
+ * Calculates token TTLs the way Vault does. Pure. Durations are in whole seconds and times in Unix milliseconds.
+ * Increments are measured from now, and maximum TTLs from the time of issue.
  */
 import { shortDuration } from '../logical/duration.ts'
 import { invalidRequest } from '../logical/errors.ts'
@@ -11,17 +11,17 @@ export interface LeaseTtl {
 }
 
 export interface TtlRequest {
-  /** What the caller asks for; 0 or less: nothing in particular. */
+  /** The TTL requested by the caller. 0 or less means not specified. */
   readonly increment: number
-  /** What the role or token asks for; 0: the mount's default. */
+  /** The TTL set on the role or token. 0 uses the mount's default. */
   readonly backendTtl: number
-  /** Of a periodic token; 0: it is none. */
+  /** The period of a periodic token, or 0 for other tokens. */
   readonly period: number
-  /** 0: no limit of its own. */
+  /** The maximum TTL set by the auth method, or 0 if not set. */
   readonly backendMaxTtl: number
-  /** 0: no limit of its own. */
+  /** The token's explicit maximum TTL, or 0 if not set. */
   readonly explicitMaxTtl: number
-  /** Effective values of the mount. */
+  /** The mount's effective lease TTLs. */
   readonly mount: LeaseTtl
   readonly issuedAt: number
   readonly now: number
@@ -33,12 +33,15 @@ export interface Ttl {
   readonly warnings: readonly string[]
 }
 
-/** @throws {LogicalError} 400 when the limit has passed */
+/** @throws {LogicalError} 400 if the maximum TTL has already passed */
 export function calculateTtl(request: TtlRequest): Ttl {
   return request.period > 0 ? periodicTtl(request) : limitedTtl(request)
 }
 
-/** A periodic token may be renewed for ever: only the mount's maximum and an explicit limit bound it. */
+/**
+ * Calculates a periodic token's TTL. The period is capped at the mount's maximum, and only an explicit maximum TTL
+ * stops renewals.
+ */
 function periodicTtl({ period, mount, explicitMaxTtl, issuedAt, now }: TtlRequest): Ttl {
   const capped = Math.min(period, mount.max)
   const warnings = period > mount.max ? [exceeded('period', period, 'period', mount.max)] : []
@@ -55,12 +58,12 @@ function limitedTtl(request: TtlRequest): Ttl {
   const wanted = request.increment > 0 ? request.increment : request.backendTtl > 0 ? request.backendTtl : mount.default
   const left = secondsUntil(issuedAt + max * 1000, now)
   if (wanted <= left) return alive(wanted, [])
-  // Who asked for nothing in particular is not told that they got less.
+  // Warn about the cap only if a specific TTL was requested.
   const asked = request.increment > 0 || request.backendTtl > 0
   return alive(left, asked ? [exceeded('TTL', wanted, 'TTL', left)] : [])
 }
 
-/** A lease of no time at all would make clients renew without pause. */
+/** Rejects a TTL below one second, because it would make clients renew in a tight loop. */
 function alive(seconds: number, warnings: readonly string[]): Ttl {
   if (seconds < 1) throw invalidRequest('past the max TTL, cannot renew')
   return { seconds, warnings }

@@ -1,14 +1,16 @@
 /**
- * Wrapping tokens: each holds one answer until somebody takes it or its time is over.
+ * Wrapping tokens. Each one stores a single response until it is unwrapped or expires.
  *
  * Invariants:
- * - The answer lies beside the token's record, below `wrapped/<id>`, is written in the same commit and removed in the
- *   same commit: there is no answer without a token that opens it, and nothing is left of a used or expired one.
- * - An answer is taken once: the token's only use is spent, and stored as spent, before the answer is read (S28, S37).
- * - Rewrapped, it goes from one token to the next in one commit: after a crash one of the two holds it.
+ * - The response is stored at `wrapped/<id>`, and is written and deleted in the same commits as the token's record. A
+ *   response never exists without its token, and a used or expired token leaves nothing behind.
+ * - A response can be unwrapped only once. The token's single use is consumed and stored before the response is read
+ *   (S28, S37).
+ * - Rewrapping moves the response to the new token in one commit, so after a crash exactly one of the two tokens has
+ *   it.
  *
- * It belongs to nobody: it outlives the token of whoever had the answer wrapped. Which answers may be wrapped, and by
- * whom, is decided in the pipeline.
+ * A wrapping token is an orphan, so it outlives the token that requested the wrapping. The pipeline decides which
+ * responses can be wrapped and by whom.
  */
 import type { TokenEntry, WrapInfo } from '../logical/logical.ts'
 import type { Storage, Write } from '../storage/storage.ts'
@@ -17,12 +19,12 @@ import { isWrapping, RESPONSE_WRAPPING } from './policies.ts'
 import { TokenRecordError, wrappedKey } from './record.ts'
 import type { IssuedToken, TokenStore } from './token-store.ts'
 
-/** An answer and where it came from. Stored as JSON: `{"version":1, ...Wrapped}`. */
+/** A wrapped response and its origin. Stored as JSON: `{"version":1, ...Wrapped}`. */
 export interface Wrapped {
   readonly status: number
-  /** JSON text, secrets in clear. */
+  /** The response body as JSON, with secrets in plaintext. */
   readonly body: string
-  /** The path of the request that it answered. */
+  /** The path of the request that produced the response. */
   readonly creationPath: string
   /** Seconds. */
   readonly creationTtl: number
@@ -32,7 +34,7 @@ export interface Wrapped {
 
 export interface WrappingTokensOptions {
   readonly tokens: TokenStore
-  /** The same view as that of `tokens`. */
+  /** The same storage view that `tokens` uses. */
   readonly storage: Storage
   /** Unix milliseconds. */
   readonly now: () => number
@@ -47,7 +49,10 @@ export class WrappingTokens {
     this.#options = options
   }
 
-  /** `creationTtl` is the life of the wrapping token, at least 1. `wrappedAccessor` is empty when nothing inside has one. */
+  /**
+   * Wraps a response. `creationTtl` is the wrapping token's TTL and must be at least 1. `wrappedAccessor` is empty if
+   * the response contains no accessor.
+   */
   async wrap(answer: Omit<Wrapped, 'creationTime'>, wrappedAccessor: string): Promise<WrapInfo> {
     const wrapped: Wrapped = { ...answer, creationTime: this.#options.now() }
     const issued = await this.#options.tokens.create(tokenFor(wrapped), (id) => [putWrapped(id, wrapped)])
@@ -55,8 +60,8 @@ export class WrappingTokens {
   }
 
   /**
-   * A new token for the same answer; the old one ends. `ttl` is at most what the old one began with, 0 for as much.
-   * `undefined` as for `take`.
+   * Moves a response to a new wrapping token and revokes the old one. `ttl` is capped at the original TTL, and 0 reuses
+   * the original TTL. Returns `undefined` if `token` is not a valid wrapping token.
    */
   async rewrap(token: string, ttl: number): Promise<WrapInfo | undefined> {
     const { tokens, now } = this.#options
@@ -69,13 +74,19 @@ export class WrappingTokens {
     return issued === undefined ? undefined : infoOf(issued, wrapped, '')
   }
 
-  /** Spends nothing. `undefined` for a token that is unknown, used, expired, or holds no answer. */
+  /**
+   * Returns the wrapped response without consuming the token. Returns `undefined` if the token is unknown, used,
+   * expired or not a wrapping token.
+   */
   find(token: string): Wrapped | undefined {
     const entry = this.#options.tokens.lookup(token)
     return entry === undefined ? undefined : this.#read(entry)
   }
 
-  /** The answer, for the one who comes first; the token is gone afterwards. A token of another kind is not touched. */
+  /**
+   * Unwraps a response and revokes the token, so only the first caller receives it. Other kinds of token are not
+   * affected.
+   */
   async take(token: string): Promise<Wrapped | undefined> {
     const { tokens } = this.#options
     const entry = tokens.lookup(token)
@@ -87,7 +98,10 @@ export class WrappingTokens {
     return wrapped
   }
 
-  /** The answer, for who has already spent the token by calling with it. They also end it. */
+  /**
+   * Returns the response for a caller that already consumed the wrapping token by authenticating with it. The caller
+   * must revoke the token.
+   */
   takeSpent(entry: TokenEntry): Wrapped | undefined {
     return this.#options.tokens.isSpent(entry) ? this.#read(entry) : undefined
   }
@@ -98,7 +112,7 @@ export class WrappingTokens {
     if (bytes === undefined) return undefined
     const { version, ...wrapped } = JSON.parse(Buffer.from(bytes).toString('utf8')) as Wrapped & { version: number }
     if (version !== VERSION)
-      throw new TokenRecordError(`a wrapped answer has format version ${version}, expected ${VERSION}`)
+      throw new TokenRecordError(`a wrapped response has format version ${version}, expected ${VERSION}`)
     return wrapped
   }
 }

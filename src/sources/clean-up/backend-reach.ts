@@ -1,4 +1,4 @@
-/** Decides which of a hub's entries Airflow's VaultBackend finds with the keyword arguments that it is given. Pure. */
+/** Determines which of a hub's entries Airflow's VaultBackend can find with a given set of keyword arguments. Pure. */
 import { backendFolders } from '../../airflow/backend-folders.ts'
 import { isJsonObject, parseJsonText } from '../../airflow/index.ts'
 import { AGENT_TOKEN } from '../../airflow/settings.ts'
@@ -7,15 +7,18 @@ import { objectFolder, type ObjectKind } from '../../hub/layout.ts'
 import type { BackendArguments } from '../read/found.ts'
 import type { Store } from './lookups.ts'
 
-/** The Kubernetes Secret from which earlier versions of Plenum gave pods their keyword arguments. */
+/** The Kubernetes Secret in which earlier releases of Plenum passed the backend's keyword arguments to pods. */
 export const OLD_SECRET = 'plenum-airflow'
 
 export type Kwargs = Readonly<Record<string, unknown>>
 
-/** `own`: Plenum wrote them to a file or a Secret. `unknown`: they cannot be read here. */
+/**
+ * The backend's keyword arguments. `own` means that Plenum wrote them to a file or a Secret, and `unknown` that they
+ * cannot be read.
+ */
 export type Reach = Kwargs | 'own' | 'unknown'
 
-/** Whether a path or a command names a file that Plenum writes for Airflow. */
+/** Checks whether a path or command refers to a file that Plenum writes for Airflow. */
 export function namesOwnFile(text: string): boolean {
   return ['/.plenum/credentials/', '/run/plenum/', '/run/plenum-team/'].some((sign) => text.includes(sign))
 }
@@ -31,14 +34,17 @@ export function reachOf({ from, text }: Pick<BackendArguments, 'from' | 'text'>)
   return isOwn ? 'own' : 'unknown'
 }
 
-/** Whether the backend asks one of these addresses, or Plenum's agent. `usual` is the value of VAULT_ADDR. */
-export function asksServer(reach: Reach, addresses: readonly string[], usual: string | undefined): boolean {
+/**
+ * Checks whether the backend connects to one of `addresses` or to Plenum's agent. `defaultAddress` is the value of
+ * VAULT_ADDR.
+ */
+export function asksServer(reach: Reach, addresses: readonly string[], defaultAddress: string | undefined): boolean {
   if (typeof reach === 'string') return reach === 'own'
   const bare = (address: unknown): string => String(address).replace(/\/+$/, '')
-  return reach['token'] === AGENT_TOKEN || addresses.map(bare).includes(bare(reach['url'] ?? usual))
+  return reach['token'] === AGENT_TOKEN || addresses.map(bare).includes(bare(reach['url'] ?? defaultAddress))
 }
 
-/** Whether the backend reads the hub's folders for this kind, and no others. */
+/** Checks whether the backend reads entries of this kind only from the hub's folders. */
 export function readsOnlyHub(kwargs: Kwargs, vault: Hub['vault'], kind: ObjectKind): boolean {
   const folders = backendFolders(kwargs).filter((one) => one.kind === kind)
   const isHubs = ({ mount, path, isVersioned }: (typeof folders)[number]): boolean =>
@@ -47,8 +53,9 @@ export function readsOnlyHub(kwargs: Kwargs, vault: Hub['vault'], kind: ObjectKi
 }
 
 /**
- * The part of `stored` that a process with these settings finds. Where teams are apart a process is not meant to find
- * everything, so it is enough that it reads the hub's folders, and that one of `all` processes finds the entry.
+ * Returns the entries in `stored` that a process with the backend settings `own` can find. With team isolation, a
+ * process is not expected to find every entry, so an entry also counts if the process reads the hub's folders and any
+ * process in `all` finds the entry.
  */
 export function reached(
   stored: Store,

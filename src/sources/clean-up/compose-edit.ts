@@ -1,12 +1,12 @@
 /**
- * Removes environment variables from the text of a compose file, or puts a comment in their place. Pure.
+ * Removes environment variables from a compose file, or replaces them with a comment. Pure.
  *
- * An entry is found by its name and lines, and is edited once, even if several services use it through a YAML anchor.
- * An anchored value in an `x-…` block is removed with the last entry that uses it. A mapping that loses all its entries
- * becomes `{}`, and a list `[]`, because compose refuses an empty `environment:`.
+ * An entry is identified by its name and line range, and is edited only once even if several services use it through a
+ * YAML anchor. An anchored value in an `x-…` block is removed together with the last entry that uses it. An emptied
+ * mapping becomes `{}` and an emptied list becomes `[]`, because compose rejects an empty `environment:`.
  *
- * Invariant: read again, the edited file says what it said before, without the removed entries. Where it would not,
- * nothing is edited and every name is kept.
+ * Invariant: the edited file must parse to the original data minus the removed entries. Otherwise nothing is edited and
+ * every variable is kept.
  */
 import { isAlias, isMap, isScalar, isSeq } from 'yaml'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -17,12 +17,15 @@ import { lastAtMost, movedComment, onOneLine, type TextEdit, type TextMode } fro
 import { groupBy } from '../../base/collections/groups.ts'
 
 export interface PlacedTarget extends Target {
-  /** From 1, both included. */
+  /** `line` and `lastLine` are 1-based and inclusive. */
   readonly line: number
   readonly lastLine: number
 }
 
-/** `hasComments`: false for a compose file in JSON, from which names can only be removed. */
+/**
+ * Returns the edits that remove `targets` from a compose file. Pass `hasComments: false` for JSON files, which cannot
+ * contain replacement comments.
+ */
 export function editCompose(
   text: string,
   targets: readonly PlacedTarget[],
@@ -30,9 +33,9 @@ export function editCompose(
   hasComments: boolean = true,
 ): TextRemovals {
   const found = composeItems(text)
-  if (found === undefined) return keepAll(targets, 'the file is no YAML')
+  if (found === undefined) return keepAll(targets, 'the file is not valid YAML')
   const lineOf = lineCounter(text)
-  const going = new Map<Item, Target>()
+  const toRemove = new Map<Item, Target>()
   const kept: Kept[] = []
   for (const target of targets) {
     const items = found.items.filter(({ name, start, end }) => {
@@ -41,21 +44,24 @@ export function editCompose(
     })
     const [odd] = items.filter(({ isAlone, flowStart }) => flowStart === undefined && !isAlone)
     if (items.length === 0)
-      kept.push({ name: target.name, text: 'it is not written there as an entry of a mapping or list' })
-    else if (odd !== undefined) kept.push({ name: target.name, text: 'it shares its line with something else' })
-    else for (const item of items.flatMap((one) => sameNamed(found, one))) going.set(item, target)
+      kept.push({ name: target.name, text: 'the variable is not written as a mapping entry or list item' })
+    else if (odd !== undefined) kept.push({ name: target.name, text: 'the variable shares a line with other content' })
+    else for (const item of items.flatMap((one) => sameNamed(found, one))) toRemove.set(item, target)
   }
-  kept.push(...keepAnchors(found, going))
-  const notes = takeAnchors(found, going, lineOf)
-  // When an entry is removed, blank lines after it may become part of a block scalar above it. A comment in its place
-  // prevents that.
+  kept.push(...keepAnchors(found, toRemove))
+  const notes = takeAnchors(found, toRemove, lineOf)
+  // Removing an entry can make the blank lines after it part of a preceding block scalar. Falling back to a replacement
+  // comment prevents that.
   const modes: readonly TextMode[] = hasComments ? [mode, 'comment'] : ['remove']
   for (const one of modes) {
-    const edits = editsOf(text, found, going, one)
-    if (edits === undefined || !isSafe(found, going, edited(text, edits))) continue
-    return { edits, kept, notes, values: valuesOf(going.keys()) }
+    const edits = editsOf(text, found, toRemove, one)
+    if (edits === undefined || !isSafe(found, toRemove, edited(text, edits))) continue
+    return { edits, kept, notes, values: valuesOf(toRemove.keys()) }
   }
-  const rest = [...going.values()].map(({ name }) => ({ name, text: 'without it the rest of the file would change' }))
+  const rest = [...toRemove.values()].map(({ name }) => ({
+    name,
+    text: 'removing the variable would change the meaning of the rest of the file',
+  }))
   return { edits: [], kept: [...kept, ...rest], notes: [], values: new Map() }
 }
 
@@ -64,61 +70,71 @@ function keepAll(targets: readonly Target[], why: string): TextRemovals {
 }
 
 /**
- * All entries of this name in the same collection. They are removed together: an earlier one that was overridden would
- * take effect if it stayed.
+ * Returns all entries with the same name in the same collection. They must be removed together, or an earlier,
+ * overridden entry would take effect.
  */
 function sameNamed({ items }: ComposeItems, { collection, name }: Item): Item[] {
   return items.filter((other) => other.collection === collection && other.name === name)
 }
 
-/** Keeps each entry whose value a remaining entry uses through an alias. */
-function keepAnchors({ anchors, uses }: ComposeItems, going: Map<Item, Target>): Kept[] {
+/**
+ * Cancels the removal of each entry whose value a remaining entry uses through an alias. Returns the entries that are
+ * kept.
+ */
+function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target>): Kept[] {
   const kept: Kept[] = []
   for (let before = -1; before !== kept.length; ) {
     before = kept.length
-    for (const [item, { name }] of going) {
+    for (const [item, { name }] of toRemove) {
       const own = anchors.filter(({ host }) => host === item)
       const isTaken = uses.some(
-        ({ offset, anchor }) => anchor !== undefined && own.includes(anchor) && !isGoing(going, offset),
+        ({ offset, anchor }) => anchor !== undefined && own.includes(anchor) && !isGoing(toRemove, offset),
       )
       if (!isTaken) continue
-      going.delete(item)
-      kept.push({ name, text: 'an entry that stays uses its value through an alias' })
+      toRemove.delete(item)
+      kept.push({ name, text: 'a remaining entry uses the value through a YAML alias' })
     }
   }
   return kept
 }
 
 /**
- * Adds to `going` the anchored values of `x-…` blocks that nothing else uses. Returns a note for each anchored value
- * that stays.
+ * Adds to `toRemove` each anchored value in an `x-…` block that would become unused. Returns a note for each anchored
+ * value that remains.
  */
-function takeAnchors({ uses }: ComposeItems, going: Map<Item, Target>, lineOf: (at: number) => number): string[] {
+function takeAnchors({ uses }: ComposeItems, toRemove: Map<Item, Target>, lineOf: (at: number) => number): string[] {
   const notes: string[] = []
-  for (const [{ name, alias }, target] of going) {
+  for (const [{ name, alias }, target] of toRemove) {
     const anchor = alias?.anchor
-    if (anchor === undefined || (anchor.host !== undefined && going.has(anchor.host))) continue
-    const isLast = uses.every((use) => use.anchor !== anchor || isGoing(going, use.offset))
+    if (anchor === undefined || (anchor.host !== undefined && toRemove.has(anchor.host))) continue
+    const isLast = uses.every((use) => use.anchor !== anchor || isGoing(toRemove, use.offset))
     const { host } = anchor
-    if (isLast && host?.isExtension === true && (host.isAlone || host.flowStart !== undefined)) going.set(host, target)
-    else notes.push(`${onOneLine(name)}: its value stays in line ${lineOf(anchor.offset)}, as &${anchor.name}`)
+    if (isLast && host?.isExtension === true && (host.isAlone || host.flowStart !== undefined))
+      toRemove.set(host, target)
+    else
+      notes.push(
+        `the value of ${onOneLine(name)} remains on line ${lineOf(anchor.offset)}, under the YAML anchor &${anchor.name}`,
+      )
   }
   return notes
 }
 
-function isGoing(going: ReadonlyMap<Item, Target>, offset: number): boolean {
-  return [...going.keys()].some(({ start, end }) => offset >= start && offset < end)
+function isGoing(toRemove: ReadonlyMap<Item, Target>, offset: number): boolean {
+  return [...toRemove.keys()].some(({ start, end }) => offset >= start && offset < end)
 }
 
-/** Undefined when a collection loses all its entries and there is no place to write `{}` or `[]`. */
+/**
+ * Builds the edits that remove the entries. Returns undefined if a collection would become empty and `{}` or `[]`
+ * cannot be written for it.
+ */
 function editsOf(
   text: string,
   { emptyAt }: ComposeItems,
-  going: ReadonlyMap<Item, Target>,
+  toRemove: ReadonlyMap<Item, Target>,
   mode: TextMode,
 ): TextEdit[] | undefined {
   const edits: TextEdit[] = []
-  for (const [collection, items] of groupBy(going, ([item]) => item.collection)) {
+  for (const [collection, items] of groupBy(toRemove, ([item]) => item.collection)) {
     if (items[0][0].flowStart !== undefined) {
       edits.push(...flowEdits(text, items, mode === 'comment'))
       continue
@@ -145,7 +161,7 @@ function blockEdit(text: string, item: Item, { path }: Target, mode: TextMode): 
   return { name, start, end: end - newline.length, text: comment, minus, plus: [`${indent}${comment}`] }
 }
 
-/** The item as it is shown, with its value hidden. */
+/** Formats an item for a diff, with its value hidden. */
 function shownItem({ form, name, value, alias }: Item): string {
   const isBare = value === undefined && alias === undefined
   if (form === 'map') return `${onOneLine(name)}:${isBare ? '' : ' …'}`
@@ -158,16 +174,14 @@ function emptied(text: string, at: number, empty: string, name: string): TextEdi
   return { name, start: at, end: at, text: empty, minus: [line], plus: [`${line}${empty}`] }
 }
 
-function isSafe(before: ComposeItems, going: ReadonlyMap<Item, Target>, after: string): boolean {
+function isSafe(before: ComposeItems, toRemove: ReadonlyMap<Item, Target>, after: string): boolean {
   const again = composeItems(after)
   if (again === undefined) return false
-  const gone = new Set([...going.keys()].map(({ collection, index }) => collection.items[index]))
+  const gone = new Set([...toRemove.keys()].map(({ collection, index }) => collection.items[index]))
   return shape(before.document.contents, gone) === shape(again.document.contents, new Set())
 }
 
-/**
- * Everything that a document says without the nodes in `gone`, as text that can be compared. Aliases are not resolved.
- */
+/** Serializes a YAML node for comparison, omitting the nodes in `gone`. Aliases are not resolved. */
 function shape(node: unknown, gone: ReadonlySet<unknown>): string {
   if (isAlias(node)) return `*${JSON.stringify(node.source)}`
   const anchor = isMap(node) || isSeq(node) || isScalar(node) ? `&${JSON.stringify(node.anchor ?? '')} ` : ''
@@ -188,7 +202,7 @@ function valuesOf(items: Iterable<Item>): Map<string, Sensitive<string>> {
   return new Map([...items].flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])))
 }
 
-/** Returns a function that finds the line (from 1) of an offset in the text. */
+/** Returns a function that converts an offset in `text` to a 1-based line number. */
 export function lineCounter(text: string): (at: number) => number {
   const starts = [0, ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1)]
   return (at) => lastAtMost(starts, at) + 1

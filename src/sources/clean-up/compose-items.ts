@@ -1,12 +1,12 @@
 /**
- * Finds the entries of a compose file or of chart values that may set environment variables: `NAME: value` in mappings,
- * and `- NAME=value` or `- name: NAME` in lists, each with its position in the text. Pure.
+ * Finds the entries in a compose file or chart values that may set environment variables, along with their positions:
+ * `NAME: value` in mappings, and `- NAME=value` or `- name: NAME` in lists. Pure.
  *
- * It returns the entries of all mappings and lists, not only those of `environment`, because an `x-…` block may be
- * merged into one. Which of them are environment variables was decided by the importer that read the file.
+ * Entries from all mappings and lists are returned, not only from `environment`, because an `x-…` block may be merged
+ * into `environment`. The importer that read the file has already determined which entries are environment variables.
  *
- * Invariant: removing the text from `start` to `end` of an entry in block style removes that entry and nothing else.
- * Where something else stands before the entry on its first line, `isAlone` is false.
+ * Invariant: deleting the range from `start` to `end` of a block-style entry removes that entry and nothing else.
+ * `isAlone` is false if other content precedes the entry on its first line.
  */
 import {
   type Alias,
@@ -27,17 +27,17 @@ export interface Item {
   readonly name: string
   readonly form: 'map' | 'list' | 'named'
   readonly collection: YAMLMap | YAMLSeq
-  /** Its place among the collection's items. */
+  /** The entry's index in `collection`. */
   readonly index: number
-  /** Where the outermost flow collection (`{…}`, `[…]`) around the entry begins. Undefined in block style. */
+  /** The offset of the outermost flow collection (`{…}`, `[…]`) that contains the entry. Undefined in block style. */
   readonly flowStart: number | undefined
   /**
-   * Block style: from the first character of the entry to the end of its last line. Flow style: the entry without its
-   * commas.
+   * The entry's range. In block style, it runs from the entry's first character to the end of its last line. In flow
+   * style, it covers the entry without the surrounding commas.
    */
   readonly start: number
   readonly end: number
-  /** Whether only blanks stand before the entry on its first line. */
+  /** Whether only whitespace precedes the entry on its first line. */
   readonly isAlone: boolean
   /** Undefined for a name without a value, and for `NAME: *alias`. */
   readonly value: Sensitive<string> | undefined
@@ -64,13 +64,13 @@ export interface ComposeItems {
   readonly uses: readonly AnchorUse[]
   readonly anchors: readonly Anchor[]
   /**
-   * Where `{}` or `[]` can be written when a block collection loses all its entries. Collections without such a place
-   * are missing.
+   * For each block collection, the offset at which to write `{}` or `[]` if it becomes empty. Collections with no
+   * suitable offset are omitted.
    */
   readonly emptyAt: ReadonlyMap<YAMLMap | YAMLSeq, number>
 }
 
-/** Undefined when the text is no YAML. */
+/** Parses a compose file into its entries and anchors. Returns undefined if the file is not valid YAML. */
 export function composeItems(text: string): ComposeItems | undefined {
   const document = parseDocument(text, { keepSourceTokens: true, uniqueKeys: false, prettyErrors: false })
   if (document.errors.length > 0) return undefined
@@ -167,7 +167,7 @@ class Walker {
     }
   }
 
-  /** An item of Kubernetes' `env` or the chart's `secret`, also behind an alias. */
+  /** Parses an item of a Kubernetes `env` list or the chart's `secret` list, resolving aliases. */
   #named(node: unknown): (Pick<Item, 'name' | 'value'> & { readonly from: number; readonly to: number }) | undefined {
     const map = this.#resolved(node)
     if (!isMap(map) || !(isMap(node) || isAlias(node))) return undefined
@@ -232,8 +232,8 @@ class Walker {
   }
 
   /**
-   * The end of the line on which a value ends. The text of a block scalar already includes it; after other values a
-   * comment may follow.
+   * Returns the offset just after the line on which a value ends, including any trailing comment. A block scalar
+   * already includes its final line break.
    */
   #endOfLine(start: number, content: number): number {
     if (content > start && this.#text[content - 1] === '\n') return content
@@ -255,13 +255,19 @@ function startOfValue(node: unknown): number | undefined {
   return isScalar(node) || isAlias(node) ? node.range?.[0] : undefined
 }
 
-/** Undefined for an empty value, which has no text of its own: the parser places it somewhere after the key. */
+/**
+ * Returns the end offset of a scalar or alias. Returns undefined for an empty value, because the parser places it at an
+ * arbitrary position after the key.
+ */
 function endOfValue(node: unknown): number | undefined {
   if (isAlias(node)) return node.range?.[1]
   return isScalar(node) && node.source !== '' ? node.range?.[1] : undefined
 }
 
-/** The range of a block collection may include the comments and blank lines after it. */
+/**
+ * Returns the offset at which a node's content ends. The parser's range is not used for block collections, because it
+ * may include trailing comments and blank lines.
+ */
 function endOfContent(node: unknown): number | undefined {
   if (!isMap(node) && !isSeq(node)) return endOfValue(node)
   const last = node.flow === true ? undefined : node.items.at(-1)
@@ -275,7 +281,7 @@ function firstProperty(tokens: Tokens): number | undefined {
   return tokens.find(({ type }) => !LAYOUT.has(type))?.offset
 }
 
-/** Where the colon or dash ends, including an anchor and a tag after it. */
+/** Returns the offset just after the colon or dash, and after any anchor or tag that follows it. */
 function endOfProperties(tokens: Tokens): number | undefined {
   const last = tokens.findLast(({ type }) => !LAYOUT.has(type))
   return last === undefined ? undefined : last.offset + last.source.length

@@ -1,12 +1,14 @@
 /**
- * Finds the variables that a compose file takes from the environment or `.env` without writing `${…}`: names without a
- * value under `environment`, and `environment: NAME` of a secret or config. Pure.
+ * Finds the variables that a compose file reads from the environment or `.env` without using `${…}`: names with no
+ * value under `environment`, and `environment: NAME` in a secret or config. Pure.
  *
- * As long as the compose file takes such a variable, it must stay in `.env`.
+ * Such a variable must stay in `.env` for as long as the compose file reads it.
  */
 import { composeItems } from './compose-items.ts'
 
-/** The names that a compose file takes; none where the text is not YAML. */
+/**
+ * Returns the names of the variables that a compose file reads without `${…}`. Returns an empty list for invalid YAML.
+ */
 export function namesTaken(text: string): readonly string[] {
   return (composeItems(text)?.items ?? []).flatMap(({ name, form, value, alias }) => {
     if (value === undefined) return alias === undefined ? [name] : []

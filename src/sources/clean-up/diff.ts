@@ -1,7 +1,10 @@
-/** Shows the edits of a file as a unified diff, without values and without the unchanged lines around them. Pure. */
+/** Formats a file's edits as a unified diff, without values or context lines. Pure. */
 import type { TextEdit } from './text-edit.ts'
 
-/** `shown`: the name of the file for people. `text`: its content before the edits. Values are shown as `…`. */
+/**
+ * Returns a diff in which values appear as `…`. `shown` is the file's display name, and `text` is its content before
+ * the edits.
+ */
 export function hiddenDiff(shown: string, text: string, edits: readonly TextEdit[]): string {
   const lines = [`--- ${shown}`, `+++ ${shown}`]
   let drift = 0

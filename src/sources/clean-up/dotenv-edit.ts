@@ -1,11 +1,11 @@
 /**
- * Removes variables from the text of a `.env` file, or puts a comment in their place. Pure.
+ * Removes variables from a `.env` file, or replaces them with a comment. Pure.
  *
- * All assignments of a variable are removed, because an earlier one that was overridden would take effect if it stayed.
- * A variable is kept when a remaining line uses it as `${NAME}`, or when another file needs it.
+ * Every assignment of a variable is removed, since an earlier, overridden one would otherwise take effect. A variable
+ * is kept if a remaining line uses it as `${NAME}` or another file needs it.
  *
- * Invariant: read again, the edited text gives every other variable the value that it had. Where it would not, nothing
- * is edited and every name is kept.
+ * Invariant: when the edited file is parsed again, every other variable must have its original value. Otherwise nothing
+ * is edited and every variable is kept.
  */
 import { parseDotenv } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -14,13 +14,13 @@ import { movedComment, onOneLine, type TextEdit, type TextMode } from './text-ed
 import { groupBy } from '../../base/collections/groups.ts'
 import { splice } from '../../base/text/edit.ts'
 
-/** A variable to remove, and the path in Vault at which its value is now. */
+/** A variable to remove, and the Vault path where its value is now stored. */
 export interface Target {
   readonly name: string
   readonly path: string
 }
 
-/** A name that stays, and why. */
+/** A variable that is not removed, with the reason in `text`. */
 export interface Kept {
   readonly name: string
   readonly text: string
@@ -29,13 +29,16 @@ export interface Kept {
 export interface TextRemovals {
   readonly edits: readonly TextEdit[]
   readonly kept: readonly Kept[]
-  /** Remarks about what was taken out. */
+  /** Notes about the removals, for the user. */
   readonly notes: readonly string[]
-  /** The values that were taken out, to find copies of them. */
+  /** The removed values by name, used to search for leftover copies. */
   readonly values: ReadonlyMap<string, Sensitive<string>>
 }
 
-/** `needed`: names that other files use, each with the name of such a file. */
+/**
+ * Returns the edits that remove `targets` from a `.env` file. `needed` maps each variable that another file uses to
+ * that file's name.
+ */
 export function editDotenv(
   text: string,
   targets: readonly Target[],
@@ -51,30 +54,31 @@ export function editDotenv(
   }
   for (const { name } of targets) {
     const file = needed.get(name)
-    if (file !== undefined) keep(name, `${file} uses its value from here`)
+    if (file !== undefined) keep(name, `${file} still uses this variable`)
   }
   for (let before = -1; before !== kept.length; ) {
     before = kept.length
     const mentioned = mentions(
       statements.filter(({ name }) => !paths.has(name)).map(({ valueStart, end }) => text.slice(valueStart, end)),
     )
-    for (const name of paths.keys()) if (mentioned.has(name)) keep(name, 'a line that stays uses it as ${…}')
+    for (const name of paths.keys())
+      if (mentioned.has(name)) keep(name, 'a remaining line refers to the variable with ${…}')
   }
-  const going = statements.filter(({ name, isSet }) => isSet && paths.has(name))
-  const edits = going.map((statement) => editOf(text, statement, paths.get(statement.name) ?? '', mode))
+  const toRemove = statements.filter(({ name, isSet }) => isSet && paths.has(name))
+  const edits = toRemove.map((statement) => editOf(text, statement, paths.get(statement.name) ?? '', mode))
   const values = valuesOf(text)
   if (!isSafe(values, text, edits, paths)) {
     for (const name of paths.keys())
-      keep(name, 'removing it would change how other lines are read; is a quote missing?')
+      keep(name, 'removing the variable would change how other lines are parsed (check for a missing quote)')
     return { edits: [], kept, notes: [], values: new Map() }
   }
   const gone = new Map([...values].filter(([name]) => paths.has(name)))
-  return { edits, kept, notes: repeated(going), values: gone }
+  return { edits, kept, notes: repeated(toRemove), values: gone }
 }
 
 /**
- * The names that the texts use as `${NAME}` or `$NAME`. Both count, as the program that reads the file may expand
- * either.
+ * Returns the variable names that `texts` refer to as `${NAME}` or `$NAME`. Both forms count, because the program that
+ * reads the file may expand either.
  */
 export function mentions(texts: readonly string[]): Set<string> {
   const names = texts.flatMap((text) => [
@@ -108,10 +112,10 @@ function isSafe(
   before: ReadonlyMap<string, Sensitive<string>>,
   text: string,
   edits: readonly TextEdit[],
-  going: ReadonlyMap<string, string>,
+  toRemove: ReadonlyMap<string, string>,
 ): boolean {
   const after = valuesOf(edited(text, edits))
-  const expected = [...before].filter(([name]) => !going.has(name))
+  const expected = [...before].filter(([name]) => !toRemove.has(name))
   return (
     after.size === expected.length && expected.every(([name, value]) => after.get(name)?.reveal() === value.reveal())
   )
@@ -126,8 +130,6 @@ function repeated(statements: readonly Statement[]): string[] {
   return [...groupBy(statements, ({ name }) => name)].flatMap(([name, { length: count }]) =>
     count === 1
       ? []
-      : [
-          `${onOneLine(name)} is set ${count} times: all of them are removed, otherwise an earlier value would take effect`,
-        ],
+      : [`${onOneLine(name)} is set ${count} times: removing every assignment so that no earlier value takes effect`],
   )
 }

@@ -1,13 +1,16 @@
 /**
- * Gives one variable of a `.env` text a new value. `export`, blanks, the comment and all other lines stay, and so do the
- * quotes where they can hold the value. Pure.
+ * Sets one variable in a `.env` file. Preserves `export`, whitespace, the trailing comment and all other lines, as well
+ * as the quote style if it can represent the new value. Pure.
  *
- * Invariant: the new text is parsed again, and has to have this value and the same other variables.
+ * Invariant: the result is parsed again and must contain the new value, with all other variables unchanged.
  */
 import { parseDotenv } from '../../hub/index.ts'
 import { statementsOf, valueAt } from './dotenv-statements.ts'
 
-/** A variable that is not set is added at the end. Undefined when no way to write it reads back rightly. */
+/**
+ * Returns the file content with the variable set, appending the variable if it is missing. Returns undefined if no
+ * quoting style parses back to the same value.
+ */
 export function setVariable(text: string, name: string, value: string): string | undefined {
   const { head, old, tail } = cut(text, name)
   const others = (one: string): string =>
@@ -32,7 +35,7 @@ function cut(text: string, name: string): { head: string; old: string; tail: str
     }
   }
   const [head, rest] = [text.slice(0, last.valueStart), text.slice(last.valueStart)]
-  // In `KEY= # comment` the value belongs before the blank.
+  // In `KEY= # comment`, insert the value before the space.
   if (rest.startsWith('#') && !head.endsWith('='))
     return { head: head.trimEnd(), old: '', tail: text.slice(head.trimEnd().length) }
   const written = new RegExp(valueAt(rest.charAt(0))).exec(rest)?.[0] ?? ''
@@ -40,7 +43,10 @@ function cut(text: string, name: string): { head: string; old: string; tail: str
   return { head, old, tail: rest.slice(old.length) }
 }
 
-/** The best first. Compose and shells read such files too, and expand `$` everywhere but in single quotes. */
+/**
+ * Returns the possible ways to quote `value`, best first. Compose and shells also read these files, and they expand `$`
+ * everywhere except in single quotes.
+ */
 function spellings(value: string, quote: string): string[] {
   const single = `'${value.replaceAll(/'|\\(?=[\\']|$)/g, '\\$&')}'`
   const double = `"${value.replaceAll(/[\\"]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`

@@ -1,22 +1,22 @@
 /**
- * Finds where each assignment of a `.env` file begins and ends. The grammar is that of `hub/dotenv.ts`, which returns
- * values but no positions.
+ * Finds the start and end of each assignment in a `.env` file. It uses the same grammar as `hub/dotenv.ts`, which
+ * returns values but not positions.
  *
- * A test compares the two over arbitrary text. In addition `dotenv-edit.ts` reads every edited text with
- * `hub/dotenv.ts`, and edits nothing if the two disagree.
+ * A test compares the two parsers on arbitrary input. In addition, `dotenv-edit.ts` parses every edited file with
+ * `hub/dotenv.ts`, and edits nothing if the parsers disagree.
  */
 
 export interface Statement {
   readonly name: string
   /** False for a name without `=`, which sets nothing. */
   readonly isSet: boolean
-  /** Whether it begins with `export`. */
+  /** Whether the statement starts with `export`. */
   readonly isExported: boolean
-  /** Where `export` or the name begins. */
+  /** The offset of `export`, or of the name if there is no `export`. */
   readonly start: number
-  /** After the value and its comment, before the end of the line. */
+  /** The offset after the value and any trailing comment, before the line break. */
   readonly end: number
-  /** After the `=`. */
+  /** The offset of the value, after the `=`. */
   readonly valueStart: number
 }
 
@@ -38,7 +38,10 @@ export function statementsOf(text: string): Statement[] {
     at += match?.[0].length ?? 0
     return match
   }
-  /** Reads a comment, if there is one, and the end of the line. Reads nothing when something else stands there. */
+  /**
+   * Consumes an optional comment and the line break, and returns the offset of the line break. If anything else
+   * follows, consumes nothing and returns undefined.
+   */
   const readRest = (): number | undefined => {
     const before = at
     read(COMMENT)

@@ -1,23 +1,20 @@
-/**
- * The errors that stop a clean-up, or the undoing of one, as a whole. Their codes are stable. No message holds a secret
- * value.
- */
+/** Errors that abort a whole clean-up or undo. The codes are stable, and messages never contain a secret value. */
 import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type FinishErrorCode =
-  /** A file is no longer what the plan saw. Thrown by `FileAccess.replace`. */
+  /** A file changed after the plan was made. Thrown by `FileAccess.replace`. */
   | 'finish-file-changed'
-  /** The record has rows and no database was given. */
+  /** The undo record contains rows, but no database was specified. */
   | 'finish-no-database'
-  /** The rows of the record are those of another database than the one given. */
+  /** The undo record's rows came from a different database than the one specified. */
   | 'finish-other-database'
-  /** Another record has this id. */
+  /** Another undo record already has this id. */
   | 'finish-undo-taken'
-  /** There is no record of this id. */
+  /** No undo record has this id. */
   | 'finish-undo-unknown'
-  /** The record in Vault is incomplete, or in a format that this version does not know. */
+  /** The undo record in Vault is incomplete, or has a format that this version does not support. */
   | 'finish-undo-broken'
-  /** Another run carries out or undoes the same record at this moment. */
+  /** Another process is currently executing or undoing the same clean-up. */
   | 'finish-busy'
 
 export class FinishError extends CodedError<FinishErrorCode> {

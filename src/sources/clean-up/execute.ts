@@ -1,11 +1,11 @@
 /**
- * Carries out the plan of a clean-up: writes the undo record, changes the database in one transaction, then changes the
- * files one by one.
+ * Executes a clean-up plan: writes the undo record, updates the database in one transaction, then edits the files one
+ * by one.
  *
- * Nothing is changed before the undo record has been read back from Vault. From then on each row and file is compared
- * with the record: one that is as it was before is changed, one that is already as planned counts as done, and any
- * other is left alone and reported. So `continueFinish` can continue a run that was interrupted anywhere, and running
- * twice has the same effect as running once.
+ * Nothing is changed until the undo record has been read back from Vault. Each row and file is then compared with the
+ * record. It is changed if it is still in its original state, counted as done if it is already in the planned state,
+ * and otherwise skipped and reported. As a result, `continueFinish` can resume a run that was interrupted at any point,
+ * and running twice has the same effect as running once.
  */
 import type { DatabaseIdentity } from '../../airflow/db/index.ts'
 import { FinishError } from './errors.ts'
@@ -19,36 +19,37 @@ import { advanceUndo, readUndo, type UndoIndex, type UndoState, type UndoStore, 
 export interface FinishPorts {
   readonly store: UndoStore
   readonly files: FileAccess
-  /** The database, opened with the right to change rows. Undefined when the plan has no rows. */
+  /** The database, opened with write access. Undefined if the plan has no rows. */
   readonly database: RowStore | undefined
   /**
-   * Whether the database was moved, or restored elsewhere, since its rows were recorded, so that its server now has
-   * another identity.
+   * Whether the database was moved or restored to another server after its rows were recorded, which changes its
+   * identity.
    */
   readonly isRestored?: boolean | undefined
   readonly signal?: AbortSignal | undefined
 }
 
-/** Something that was not done, and why. */
+/** A change that was not made, with the reason in `text`. */
 export interface Unsettled {
-  /** `connection x`, `.env`, `.env: DB_PASSWORD`. */
+  /** The affected row, file or variable, such as `connection x`, `.env` or `.env: DB_PASSWORD`. */
   readonly where: string
   readonly text: string
 }
 
 export interface FinishOutcome {
   readonly id: string
-  /** `prepared`: something could not be done now; run `continueFinish` again. */
+  /** `prepared` means that some changes could not be made yet, and `continueFinish` must be run again. */
   readonly state: UndoState
-  /** What this run changed: the number of rows, and the files as they are shown to people. */
+  /** The number of rows that this run changed. `files` lists the display names of the changed files. */
   readonly rows: number
   readonly files: readonly string[]
   readonly left: readonly Unsettled[]
 }
 
 /**
- * Carries a plan out. A plan without rows and files gets no undo record.
- * @throws {FinishError}, and what the database and Vault throw. Nothing is lost then: `continueFinish` continues.
+ * Executes a clean-up plan. No undo record is written if the plan has no rows or files.
+ * @throws {FinishError}, or an error from the database or Vault. No data is lost, and `continueFinish` resumes the
+ * clean-up.
  */
 export async function executeFinish(
   plan: Pick<FinishPlan, 'rows' | 'files'>,
@@ -61,7 +62,7 @@ export async function executeFinish(
   return continueFinish(id, options)
 }
 
-/** Continues a clean-up whose record is `prepared`. Does nothing when it is `done` or `undone`. */
+/** Resumes a clean-up whose undo record is `prepared`. Does nothing if the record is `done` or `undone`. */
 export async function continueFinish(id: string, ports: FinishPorts): Promise<FinishOutcome> {
   const { record, ...stored } = await readUndo(ports.store, id, ports.signal)
   let { index, version } = stored
@@ -107,7 +108,8 @@ async function changeRows(record: UndoRecord, { database, signal }: FinishPorts,
 }
 
 /**
- * @throws {FinishError} 'finish-other-database' when the recorded rows came from another database than the one given.
+ * @throws {FinishError} 'finish-other-database' if the recorded rows came from a different database than the one
+ * specified.
  */
 export async function requireSameDatabase(
   index: UndoIndex,
@@ -115,33 +117,40 @@ export async function requireSameDatabase(
 ): Promise<void> {
   const here = index.rows === 0 || isRestored ? undefined : await database?.identity()
   if (here === undefined || isOfDatabase(index, here)) return
-  const whose = index.database?.label === here.label ? `another database behind ${here.label}` : index.database?.label
+  const whose = index.database?.label === here.label ? `a different database at ${here.label}` : index.database?.label
   throw new FinishError(
     'finish-other-database',
-    `the rows of the record ${index.id} came from ${whose}, not from ${here.label}`,
+    `the rows in undo record ${index.id} came from ${whose}, not from ${here.label}`,
     {
-      hint: `name that database, or another record: --undo --list shows the database of each. If it is the same one, moved or restored since: --undo ${index.id} --restored`,
+      hint: `specify the original database, or choose another record (\`--undo --list\` shows each record's database). If this is the same database after a move or restore, pass \`--undo ${index.id} --restored\``,
     },
   )
 }
 
 /**
- * Whether the rows of a record came from this database. Also true for a record that names no database: each row is
- * compared before it is changed in any case.
+ * Checks whether an undo record's rows came from this database. Also returns true if the record does not identify a
+ * database, since each row is compared before it is changed anyway.
  */
 export function isOfDatabase({ rows, database }: UndoIndex, { id }: DatabaseIdentity): boolean {
   return rows === 0 || database === undefined || database.id === id
 }
 
 export function noDatabase({ id, source }: UndoRecord): FinishError {
-  return new FinishError('finish-no-database', `the record ${id} (${source}) has rows of a database`, {
-    hint: 'name that database, as a role that may write',
-  })
+  return new FinishError(
+    'finish-no-database',
+    `undo record ${id} (${source}) contains database rows, but no database was specified`,
+    {
+      hint: 'specify the database, using a database user with write access',
+    },
+  )
 }
 
 type Cleaned =
   | { readonly kind: 'changed' | 'done' }
-  /** `held-up`: the system refused to read or write the file; another attempt may succeed. */
+  /**
+   * The file was not changed. `held-up` means that reading or writing it failed with a system error, so a retry may
+   * succeed.
+   */
   | { readonly kind: 'left' | 'held-up'; readonly text: string }
 
 function cleanFile(file: RecordedFile, { digests }: UndoRecord, files: FileAccess): Cleaned {
@@ -154,10 +163,10 @@ function cleanFile(file: RecordedFile, { digests }: UndoRecord, files: FileAcces
     files.replace(file.path, bytes, Buffer.from(after, 'latin1'))
     return { kind: 'changed' }
   } catch (error) {
-    if (isSystemError(error)) return { kind: 'held-up', text: `the system refuses it: ${error.code}` }
+    if (isSystemError(error)) return { kind: 'held-up', text: `cannot read or write the file: ${error.code}` }
     if (error instanceof FinishError && error.code === 'finish-file-changed') return { kind: 'left', text: CHANGED }
     throw error
   }
 }
 
-const CHANGED = 'it was edited since it was looked at: run the clean-up again'
+const CHANGED = 'the file changed after the clean-up was planned: run the clean-up again'

@@ -1,20 +1,20 @@
 /**
- * How this folder reads and replaces files. The caller passes an implementation: the disk, or files in memory for a
- * test.
+ * The interface through which the clean-up reads and replaces files. The caller passes an implementation backed by the
+ * disk or, in tests, by memory.
  */
 
 export interface FileAccess {
-  /** Throws the system's error when it cannot be read. */
+  /** Returns the file's content. Throws the system error if the file cannot be read. */
   read(path: string): Buffer
   /**
-   * Replaces the content `before` with `after`, completely or not at all: a new file is renamed over the old one, with
-   * the old one's mode and owner. Throws FinishError 'finish-file-changed' when the content is not `before`, and the
-   * system's error when the file cannot be written.
+   * Atomically replaces the content `before` with `after` by renaming a new file over the old one, preserving the mode
+   * and owner. Throws FinishError 'finish-file-changed' if the content is not `before`, or the system error if the file
+   * cannot be written.
    */
   replace(path: string, before: Buffer, after: Buffer): void
 }
 
-/** The system refused: a missing file, no permission, no room. */
+/** Checks whether an error came from a system call, such as a missing file, denied permission or a full disk. */
 export function isSystemError(error: unknown): error is Error & { readonly code: string } {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' && 'syscall' in error
 }

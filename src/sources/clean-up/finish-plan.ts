@@ -1,9 +1,9 @@
 /**
- * The input and the result of planning a clean-up, as types, with helpers that identify and compare places. `plan.ts`
- * makes the decisions.
+ * The input and result types of clean-up planning, with helpers that identify and compare source locations. The
+ * planning logic is in `plan.ts`.
  *
- * Invariant: what people are shown (`diff`, texts, names) holds no secret value; what holds one is wrapped in
- * `Sensitive`.
+ * Invariant: fields shown to users (`diff`, messages, names) never contain a secret value. Anything that contains one
+ * is wrapped in `Sensitive`.
  */
 import type { Columns, RawRow } from '../../airflow/db/index.ts'
 import type { CodeFile } from '../dags/index.ts'
@@ -19,9 +19,9 @@ import type { LookupChange } from './lookups.ts'
 export interface FinishInput {
   readonly entries: readonly ImportedEntry[]
   readonly isProven: (entry: ImportedEntry) => boolean
-  /** The path of an entry in Vault, for the comment that replaces its line: `secret/airflow/connections/x`. */
+  /** Returns an entry's Vault path, such as `secret/airflow/connections/x`, for the comment that replaces its line. */
   readonly pathOf: (entry: ImportedEntry) => string
-  /** The readings that the entries were selected from. */
+  /** The importer results that the entries were selected from. */
   readonly imported: readonly Reading[]
   readonly key: FingerprintKey
   readonly texts?: FinishTexts | undefined
@@ -31,31 +31,31 @@ export interface FinishInput {
 
 export interface FinishTexts {
   readonly mode: TextMode
-  /** The files of `filesToEdit` as they are now, by absolute path. */
+  /** The current content of the files returned by `filesToEdit`, by absolute path. */
   readonly files: ReadonlyMap<string, TextFile>
-  /** Lets the importers read the text sources again, with these files instead of those on the disk. */
+  /** Runs the importers on the text sources again, using `files` instead of the files on disk. */
   readonly reread: (files: ReadonlyMap<string, TextFile>) => readonly Reading[]
-  /** Other files that may use variables of these as `${NAME}`: compose files beside a `.env`. */
+  /** Other files that may refer to the edited files' variables as `${NAME}`, such as compose files next to a `.env`. */
   readonly readers?: readonly TextFile[] | undefined
 }
 
 export interface FinishRows {
-  /** All rows, as they are now. */
+  /** The current content of all rows. */
   readonly now: readonly RawRow[]
   readonly read: (row: RawRow) => RowReading
-  /** The columns that a cleaned row has. Undefined: the row is deleted. */
+  /** Returns a row's columns after the clean-up, or undefined if the row is to be deleted. */
   readonly becomes: (row: RawRow) => Columns | undefined
 }
 
 export interface FileEdit {
-  /** Absolute. */
+  /** The file's absolute path. */
   readonly path: string
   readonly shown: string
   readonly before: Sensitive<Buffer>
   readonly after: Sensitive<Buffer>
   readonly hunks: Sensitive<readonly Hunk[]>
   readonly names: readonly string[]
-  /** For people, without values. */
+  /** The diff to show to the user, with values hidden. */
   readonly diff: string
   readonly notes: readonly string[]
 }
@@ -63,20 +63,20 @@ export interface FileEdit {
 export type LeftReason = 'not-proven' | 'changed' | 'gone' | 'kept' | 'still-read'
 
 /**
- * A place that is not cleaned up. With `gone` and `still-read` nobody has to do anything; the other reasons need a
- * person.
+ * A source location that is not cleaned up. The reasons `gone` and `still-read` need no action. All other reasons need
+ * the user's attention.
  */
 export interface LeftPlace {
   readonly kind: ImportedEntry['kind']
   readonly id: string
-  /** The variable that is still read. */
+  /** The name of the variable that is still in use, if the reason is `still-read`. */
   readonly name?: string
   readonly where: string
   readonly reason: LeftReason
   readonly text: string
 }
 
-/** Something that Plenum does not edit, and what a person should do about it. */
+/** A location that Plenum does not edit, with instructions for cleaning it up manually. */
 export interface ByHand {
   readonly where: readonly string[]
   readonly ids: readonly string[]
@@ -90,14 +90,17 @@ export interface FinishPlan {
   readonly left: readonly LeftPlace[]
 }
 
-/** A place where a proven entry was found, and the path of that entry in Vault. */
+/** A source location of an entry that was verified to be in Vault, with the entry's Vault path. */
 export interface ProvenPlace {
   readonly entry: ImportedEntry
   readonly origin: Origin
   readonly path: string
 }
 
-/** Fingerprints of the imported values by place. They tell whether a place still holds what was imported. */
+/**
+ * Fingerprints of the imported values by source location, used to check whether a location still contains the imported
+ * value.
+ */
 export class ImportedValues {
   readonly #byPlace: ReadonlyMap<string | undefined, Fingerprint>
   readonly #key: FingerprintKey
@@ -117,8 +120,8 @@ export class ImportedValues {
 }
 
 /**
- * A text that identifies a place. Undefined for an entry of another Vault, or of a file that is not edited line by
- * line.
+ * Returns a key that identifies a source location. Returns undefined for an entry from another Vault or from a file
+ * that is not edited line by line.
  */
 export function placeKey({ place }: Origin): string | undefined {
   if (place.kind === 'lines') return JSON.stringify([place.file, place.line, place.name])
@@ -134,14 +137,14 @@ export function leftPlace(
 }
 
 export interface Readers {
-  /** Code and manifests that may give the chart's Secrets to pods of their own. */
+  /** Code and manifests that may pass the chart's Secrets to pods that they define. */
   readonly podFiles?: readonly CodeFile[]
-  /** The services of the compose files at hand. */
+  /** The services in the available compose files. */
   readonly services: readonly ServiceReader[]
-  /** Environment variables that code reads itself, each with the file that does. */
+  /** Maps each environment variable that code reads directly to the file that reads it. */
   readonly code: ReadonlyMap<string, string>
-  /** Patterns of names whose programs ask Vault now, as the user says with `--moved`. */
+  /** The name patterns passed with `--moved`: variables whose programs now read from Vault. */
   readonly moved: readonly string[]
-  /** The lookups whose result would change without their place. Default: none. */
+  /** The lookups whose result the clean-up would change. Default: none. */
   readonly changes?: readonly LookupChange[]
 }

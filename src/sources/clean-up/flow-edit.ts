@@ -1,10 +1,10 @@
 /**
- * Removes entries from a YAML flow collection (`{A: x, B: y}`, `["A=x", "B=y"]`), also over several lines and in JSON.
- * Pure.
+ * Removes entries from a YAML flow collection (`{A: x, B: y}`, `["A=x", "B=y"]`), including multi-line collections and
+ * JSON. Pure.
  *
- * An entry is removed with the comma before it; entries at the beginning are removed with the comma after them. Line
- * ends and comments between entries stay. The comment that says where a value is now cannot stand inside such a
- * collection, so it goes above the outermost one.
+ * Each entry is removed with its preceding comma, except that leading entries are removed with their following comma.
+ * Line breaks and comments between entries are preserved. The replacement comment with the Vault path cannot go inside
+ * a flow collection, so it is placed above the outermost one.
  */
 import type { CST } from 'yaml'
 import type { Item } from './compose-items.ts'
@@ -12,28 +12,28 @@ import type { Target } from './dotenv-edit.ts'
 import { movedComment, onOneLine, type TextEdit } from './text-edit.ts'
 import { lineEndOf } from '../../base/text/edit.ts'
 
-/** `going`: the entries to remove, all of the same collection. */
+/** Returns the edits that remove the entries in `toRemove`, which must all belong to the same collection. */
 export function flowEdits(
   text: string,
-  going: readonly (readonly [Item, Target])[],
+  toRemove: readonly (readonly [Item, Target])[],
   withComments: boolean,
 ): TextEdit[] {
-  const [first] = going
+  const [first] = toRemove
   if (first === undefined) return []
   const [{ collection }] = first
   const [from = 0, to = 0] = collection.range ?? []
-  const indices = new Set(going.map(([item]) => item.index))
-  const comments = withComments ? going.map(([item, target]) => commentAbove(text, item, target)) : []
+  const indices = new Set(toRemove.map(([item]) => item.index))
+  const comments = withComments ? toRemove.map(([item, target]) => commentAbove(text, item, target)) : []
   if (indices.size === collection.items.length) {
-    // This also removes the line ends between the entries, and a comma after the last one.
-    const minus = going.map(([item]) => shown(text, item))
+    // Emptying the collection also removes the line breaks between entries and any trailing comma.
+    const minus = toRemove.map(([item]) => shown(text, item))
     const [{ name }] = first
     return [...comments, { name, start: from + 1, end: to - 1, text: '', minus, plus: [] }]
   }
   const token = collection.srcToken
   const starts = token?.type === 'flow-collection' ? token.items.map(({ start }) => start) : []
   const lead = Array.from(collection.items.keys()).findIndex((index) => !indices.has(index))
-  return [...comments, ...going.flatMap(([item]) => removal(text, item, item.index < lead, starts))]
+  return [...comments, ...toRemove.flatMap(([item]) => removal(text, item, item.index < lead, starts))]
 }
 
 function removal(text: string, item: Item, isLeading: boolean, starts: readonly CST.SourceToken[][]): TextEdit[] {

@@ -1,17 +1,16 @@
 /**
- * Cleans up after a verified move into Vault: removes what was left behind in rows of Airflow's database and in lines
- * of `.env` and compose files. A secret that stays there is a silent fallback: on the day Vault is down, Airflow uses
- * it without a word, with whatever value it had then.
+ * Cleans up after a verified move to Vault by removing the old values from Airflow's database and from `.env` and
+ * compose files. A leftover secret is a silent fallback: if Vault is down, Airflow uses the old value without warning.
  *
- *   planFinish       decides what to remove, given the entries that are proven to be in Vault, who reads them, and the
- *                    sources as they are now
- *   carryOutFinish   carries a plan out: undo record in Vault -> one database transaction -> files
- *   continueFinish   continues a clean-up that was interrupted
- *   undoFinish       puts back everything that is still as the clean-up left it
- *   forgetUndo       removes an undo record for good
+ *   planFinish       decides what to remove, based on the entries verified to be in Vault, the programs that use them
+ *                    and the current state of the sources
+ *   executeFinish    executes a plan: undo record in Vault -> one database transaction -> files
+ *   continueFinish   resumes an interrupted clean-up
+ *   undoFinish       restores everything that has not changed since the clean-up
+ *   forgetUndo       permanently deletes an undo record
  *
- * Nothing here asks the user: the caller shows the plan and asks. Exports, settings files, chart values, Dockerfiles
- * and other Vaults are not edited; the plan says what a person has to do with them.
+ * This module never prompts: the caller shows the plan and asks for confirmation. Exports, settings files, Dockerfiles
+ * and other Vaults are not edited. The plan lists manual steps for them.
  */
 export {
   executeFinish,

@@ -1,13 +1,13 @@
 /**
- * Replays Airflow's lookups from the code's side, before and after a change: each process asks its secrets backend, then
- * its environment, then the database. `plenum adopt` and `plenum import --finish` make no change that alters a result.
- * Pure.
+ * Simulates the lookups that Airflow code performs, before and after a change. Each process checks its secrets backend,
+ * then its environment, then the database. `plenum adopt` and `plenum import --finish` never make a change that alters
+ * the result of a lookup. Pure.
  */
 import { connectionEnvName, type JsonObject, storedVariable, variableEnvName } from '../../airflow/index.ts'
 import { readConnectionText } from '../read/written-connection.ts'
 import { canonicalJson, type Sensitive } from '../../base/sensitive/index.ts'
 
-/** What code asks for. An `environment` lookup reads the process's environment directly. */
+/** A value that code requests. An `environment` lookup reads the process environment directly. */
 export interface Lookup {
   readonly kind: 'connection' | 'variable' | 'environment'
   readonly id: string
@@ -23,14 +23,14 @@ export function storeOf(
 }
 
 export interface AirflowProcess {
-  /** The compose service, or `Airflow`. */
+  /** The name of the compose service, or `Airflow`. */
   readonly name: string
   readonly runsDags: boolean
-  /** Empty if it has no secrets backend. */
+  /** The entries that the process's secrets backend can read. Empty if it has no secrets backend. */
   readonly backend: Store
   readonly environment: ReadonlyMap<string, Sensitive<string>>
   readonly database: Store
-  /** Why its backend may lack an entry. */
+  /** Explains why the secrets backend may not find an entry. */
   readonly remark?: string
 }
 
@@ -41,7 +41,7 @@ export interface LookupResult {
 
 export interface LookupChange extends Lookup {
   readonly change: 'lost' | 'gained' | 'replaced'
-  /** A sentence without a value. */
+  /** A sentence that describes the change. Never contains a secret value. */
   readonly text: string
 }
 
@@ -64,7 +64,10 @@ function fromEnvironment({ environment }: AirflowProcess, { kind, id }: Lookup):
   return read.kind === 'refused' ? storedVariable(text) : read.data
 }
 
-/** One for each lookup with another result. A process that runs no DAG code only has to keep what it was given. */
+/**
+ * Returns one change for each lookup whose result differs between `before` and `after`. For a process that runs no DAG
+ * code, only the values that it was explicitly given must stay the same.
+ */
 export function lookupChanges(
   lookups: readonly Lookup[],
   before: readonly AirflowProcess[],
@@ -84,21 +87,32 @@ function changeIn(old: AirflowProcess, now: AirflowProcess | undefined, lookup: 
   const what = `the ${lookup.kind === 'environment' ? 'environment variable' : lookup.kind} ${lookup.id}`
   if (was === undefined) {
     if (is === undefined || !old.runsDags) return undefined
-    return { ...lookup, change: 'gained', text: `${name} does not get ${what} today, and would get it from ${is.from}` }
+    return {
+      ...lookup,
+      change: 'gained',
+      text: `${name} currently cannot find ${what}, but would read it from ${is.from} after the change`,
+    }
   }
   if (!old.runsDags && was.from === 'the database' && is !== undefined) return undefined
-  const today = `${name} gets ${what} from ${was.from} today`
+  const today = `${name} currently reads ${what} from ${was.from}`
   const why = now?.remark === undefined || lookup.kind === 'environment' ? '' : `: ${now.remark}`
-  if (is === undefined) return { ...lookup, change: 'lost', text: `${today}, and would no longer find it${why}` }
+  if (is === undefined)
+    return { ...lookup, change: 'lost', text: `${today}, but would no longer find it after the change${why}` }
   if (isSameData(was.data, is.data)) return undefined
-  return { ...lookup, change: 'replaced', text: `${today}, and would get another value from ${is.from}` }
+  return {
+    ...lookup,
+    change: 'replaced',
+    text: `${today}, but would read a different value from ${is.from} after the change`,
+  }
 }
 
 export function isSameData(one: Sensitive<JsonObject>, other: Sensitive<JsonObject>): boolean {
   return one === other || canonicalJson(one.reveal()) === canonicalJson(other.reveal())
 }
 
-/** The same for all spellings of an id, because one environment variable serves them all. */
+/**
+ * Returns a case-insensitive key for an entry, because one environment variable serves every capitalization of an id.
+ */
 export function caselessKey({ kind, id }: { readonly kind: string; readonly id: string }): string {
   return `${kind}:${id.toUpperCase()}`
 }

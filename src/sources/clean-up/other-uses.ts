@@ -1,4 +1,7 @@
-/** Finds what still uses a variable of chart values or compose files, or the key of a Secret, without asking Vault. Pure. */
+/**
+ * Finds code that still uses a variable from chart values or a compose file, or a key of a Kubernetes Secret, instead
+ * of reading from Vault. Pure.
+ */
 import type { CodeFile } from '../dags/index.ts'
 import type { Part } from '../read/found.ts'
 import { usesKey } from '../read/helm/key-users.ts'
@@ -7,7 +10,10 @@ import { withoutComments } from './reading-code.ts'
 
 const NAME = String.raw`AIRFLOW_(?:CONN|VAR)_\w+`
 const KEY = String.raw`(?:^|(?<!\$)\{|,|\\n|ata: ["'])[ \t]*["']?${NAME}["']?[ \t]*:(?![-=?+])`
-/** What sets a variable or names a key, and the references that the editors follow themselves: `$(NAME)` and `${NAME}`. */
+/**
+ * Patterns that do not count as a use: variable definitions, key names, and the `$(NAME)` and `${NAME}` references that
+ * the file editors already handle.
+ */
 const NO_USE: Readonly<Record<'values' | 'compose', readonly string[]>> = {
   values: [KEY, String.raw`\b(?:name|envName|secretKey|key)["']?:\s*["']?${NAME}`, String.raw`\$\(${NAME}\)`],
   compose: [
@@ -17,7 +23,10 @@ const NO_USE: Readonly<Record<'values' | 'compose', readonly string[]>> = {
   ],
 }
 
-/** The variables that scripts, commands or Python code in the files of this kind mention, each with its file. */
+/**
+ * Finds the variables mentioned by scripts, commands or Python code embedded in files of this kind. Maps each variable
+ * to its file.
+ */
 export function variablesUsedIn(files: readonly TextFile[], kind: keyof typeof NO_USE): Map<string, string> {
   const noUse = new RegExp(NO_USE[kind].join('|'), 'gm')
   return new Map(
@@ -31,7 +40,10 @@ export function variablesUsedIn(files: readonly TextFile[], kind: keyof typeof N
   )
 }
 
-/** Says which of the files gives one of these keys to a pod of its own. */
+/**
+ * Returns a message naming the first file that passes one of the keys in `parts` to a pod, or undefined if no file
+ * does.
+ */
 export function keyUser(parts: readonly Part[], files: readonly CodeFile[]): string | undefined {
   for (const { holder, name: key } of parts) {
     const user = holder === undefined ? undefined : files.find((file) => needsKey(file, holder, key))
@@ -42,7 +54,7 @@ export function keyUser(parts: readonly Part[], files: readonly CodeFile[]): str
 
 function needsKey({ path, text }: CodeFile, holder: string, key: string): boolean {
   if (!/secret|config_?map/i.test(text)) return false
-  // Other files have the name as Helm renders it, or with a placeholder of their own.
+  // Other files may contain the rendered name, or use their own placeholder where the name has a Helm template.
   const name = holder
     .split(/\{\{.*?\}\}/)
     .map((piece) => piece.replaceAll(/\W/g, String.raw`\$&`))
@@ -51,7 +63,7 @@ function needsKey({ path, text }: CodeFile, holder: string, key: string): boolea
     const names = new Set(text.match(new RegExp(String.raw`(?<![\w.-])${name}(?![\w.-])`, 'g')))
     return [...names].some((one) => usesKey({ path, shown: path, bytes: Buffer.from(text) }, one, key, 'other'))
   }
-  // Code that names no key right after the Secret may take all of them.
+  // If the code does not specify a key right after the Secret's name, assume that it uses all keys.
   const uses = new RegExp(String.raw`["']${name}["'](\s*,\s*(?:key\s*=\s*)?["'])?`, 'g')
   const namesKey = text.includes(`"${key}"`) || text.includes(`'${key}'`)
   return [...text.matchAll(uses)].some(([, oneKey]) => namesKey || oneKey === undefined)

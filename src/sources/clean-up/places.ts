@@ -1,12 +1,13 @@
 /**
- * Decides who cleans up a place in a file: an editor of this folder, or a person, who then gets an instruction. Pure.
+ * Decides whether a location in a file is cleaned up automatically, and provides instructions for those that must be
+ * cleaned up manually. Pure.
  */
 import { kindOf } from '../read/compose/file-kind.ts'
 import type { Origin, SourceKind } from '../read/found.ts'
 
 export type Editor = 'dotenv' | 'compose' | 'values'
 
-/** Which editor handles the file. Undefined: Plenum does not edit it. */
+/** Returns the editor that handles the origin's file, or undefined if Plenum does not edit the file. */
 export function editorOf({ source, place }: Origin): Editor | undefined {
   if (place.kind !== 'lines') return undefined
   if (source === 'env-file') return 'dotenv'
@@ -15,20 +16,20 @@ export function editorOf({ source, place }: Origin): Editor | undefined {
   return /\.(?:ya?ml|json)$/i.test(place.file) ? 'compose' : 'dotenv'
 }
 
-/** What a person has to do. */
+/** Returns the instructions for cleaning up an origin manually. */
 export function instruction({ source, place }: Origin): string {
   if (place.kind === 'lines' && source === 'compose' && kindOf(place.file) === 'dockerfile') {
-    return 'remove the line, build the image again, and change the secret: ENV and ARG stay in every image that was built'
+    return 'remove the line, rebuild the image and rotate the secret: ENV and ARG values remain in every image that was already built'
   }
   return (place.kind === 'file' ? place.instruction : undefined) ?? INSTRUCTIONS[source]
 }
 
 const INSTRUCTIONS: Readonly<Record<SourceKind, string>> = {
   'airflow-db': 'delete the row in Airflow',
-  'airflow-export': 'delete the file and its copies: it holds everything in clear text',
-  'env-file': 'take it out of the file',
-  compose: 'take it out of the file; a file that it names as a secret is to be deleted',
-  'airflow-settings': 'take the values out of the file; it is often committed, so look into the history too',
-  helm: 'take the values out and upgrade the release; Helm keeps those of earlier revisions in its own secrets',
-  vault: 'when nothing reads it there any more, remove it with all its versions: vault kv metadata delete',
+  'airflow-export': 'delete the file and any copies of it: it contains all values in plaintext',
+  'env-file': 'remove the variable from the file',
+  compose: 'remove the value from the file, and delete any file that it refers to as a secret',
+  'airflow-settings': 'remove the values from the file, and check the git history too: this file is often committed',
+  helm: 'remove the values and upgrade the release (Helm still stores the values of earlier revisions in its own Secrets)',
+  vault: 'once nothing reads the old secret, delete all of its versions with `vault kv metadata delete`',
 }

@@ -1,15 +1,17 @@
 /**
- * Decides what a clean-up does: which rows of Airflow's database are emptied or deleted, which lines of files are
- * removed, and what is left to people. Pure.
+ * Plans a clean-up: which rows in Airflow's database are emptied or deleted, which lines are removed from files, and
+ * which steps are manual. Pure.
  *
  * Invariants:
- * - A value is removed only if it is proven to be in Vault, the programs that read it ask Vault (`readers.ts`), and its
- *   source still holds what was imported (compared by keyed fingerprint with a new reading).
- * - A row with bytes that are not text (`unreadable`) is left: its columns do not hold those bytes, so nobody could put
- *   them back.
- * - In text sources everything that stays means the same as before: the importers read the edited files once more, and
- *   an edit that changes anything else is not made.
- * - What people are shown (`diff`, texts, names) holds no secret value; what holds one is wrapped in `Sensitive`.
+ * - A value is removed only if it is verified to be in Vault, the programs that use it read from Vault (`readers.ts`),
+ *   and its source still contains the imported value (checked by reading the source again and comparing keyed
+ *   fingerprints).
+ * - A row that contains binary data (`unreadable`) is skipped. Those bytes are missing from its parsed columns, so an
+ *   undo could not restore them.
+ * - Edits to text files must not change the meaning of the remaining content. The importers read the edited files
+ *   again, and an edit that changes anything else is dropped.
+ * - Fields shown to users (`diff`, messages, names) never contain a secret value. Anything that contains one is wrapped
+ *   in `Sensitive`.
  */
 import type { ImportedEntry } from '../read/selection.ts'
 import {
@@ -29,7 +31,7 @@ import { stillReadOf } from './readers.ts'
 import { type RowEdit, RowIndex, rowEdit } from './rows.ts'
 import { planTexts } from './text-plan.ts'
 
-/** Absolute paths of the files that a clean-up of these entries may edit. */
+/** Returns the absolute paths of the files that a clean-up of these entries may edit. */
 export function filesToEdit(entries: readonly ImportedEntry[]): string[] {
   const files = entries.flatMap(({ origins }) =>
     origins.flatMap((origin) => {
@@ -57,16 +59,16 @@ export function planFinish(input: FinishInput): FinishPlan {
 }
 
 /**
- * Separates the places that may be cleaned up (the value is in Vault, and its readers ask Vault) from those that are
- * left.
+ * Splits the source locations into those that can be cleaned up (the value is in Vault, and the programs that use it
+ * read from Vault) and those that must be skipped.
  */
 function goingPlaces({ entries, isProven, pathOf, imported, readers, texts }: FinishInput): {
   readonly places: readonly ProvenPlace[]
   readonly left: readonly LeftPlace[]
 } {
   const left: LeftPlace[] = []
-  // One variable may have become several entries, one for each spelling of its id. It is removed only if all of them
-  // are proven.
+  // One variable may have been imported as several entries, one for each spelling of its id. The variable is removed
+  // only if all of those entries are verified.
   const unproven = new Set<string | undefined>()
   const proven: ImportedEntry[] = []
   for (const entry of entries) {
@@ -87,7 +89,7 @@ function goingPlaces({ entries, isProven, pathOf, imported, readers, texts }: Fi
       if (unproven.has(placeKey(origin))) return []
       const reader = readBy({ entry, origin })
       if (reader === undefined) return [{ entry, origin, path: pathOf(entry) }]
-      // Where a `.env` lies beside a compose file, two importers find the same place. It is reported once.
+      // When a `.env` is next to a compose file, two importers find the same location. Report it only once.
       const key = placeKey(origin) ?? origin.where
       if (!reported.has(key))
         left.push({ ...leftPlace({ entry, origin }, 'still-read', reader.text), name: reader.name })
@@ -98,7 +100,7 @@ function goingPlaces({ entries, isProven, pathOf, imported, readers, texts }: Fi
   return { places, left }
 }
 
-const NOT_PROVEN = 'it was not proven to be in Vault as it is here'
+const NOT_PROVEN = 'could not verify that Vault has the same value'
 
 function planRows(
   places: readonly ProvenPlace[],
@@ -115,16 +117,16 @@ function planRows(
       left.push(leftPlace(one, reason, text))
       return []
     }
-    if (row === undefined) return leave('gone', 'the row is gone')
+    if (row === undefined) return leave('gone', 'the row no longer exists')
     const reading = rows.read(row)
-    if (reading.kind === 'blanked') return leave('gone', 'an earlier clean-up emptied the row')
+    if (reading.kind === 'blanked') return leave('gone', 'an earlier clean-up already emptied the row')
     const isSame =
       reading.kind === 'found' &&
       reading.found.id === one.entry.id &&
       imported.of(reading.found) === imported.at(one.origin)
-    if (!isSame) return leave('changed', 'the row was changed since it was imported: import it again')
+    if (!isSame) return leave('changed', 'the row changed after it was imported: import it again')
     if ((row.unreadable ?? []).length > 0)
-      return leave('kept', 'it holds bytes that are not text and could not be put back')
+      return leave('kept', 'the row contains binary data that an undo could not restore')
     return [rowEdit(row, one.entry.id, one.origin.where, rows.becomes(row))]
   })
   return { rows: edits, left }

@@ -1,9 +1,9 @@
 /**
- * Decides whether a program still reads a value from where it was before the move, or asks Vault for it. Pure.
+ * Determines whether a program still reads a value from its original location instead of from Vault. Pure.
  *
- * Airflow asks Vault for its connections and variables. A Postgres container, Airflow's own entrypoint, a service
- * beside Airflow, and code that reads its environment do not: a variable that they read stays, and so does a file that
- * a container reads.
+ * Airflow reads its connections and variables from Vault. A Postgres container, Airflow's entrypoint, a service that
+ * runs alongside Airflow, and code that reads the environment directly do not. Variables that they use are therefore
+ * kept, as are files that a container reads.
  */
 import type { Origin, Reading } from '../read/found.ts'
 import type { ServiceReader } from '../read/compose/services.ts'
@@ -15,16 +15,19 @@ import { caselessKey } from './lookups.ts'
 import { abridged } from '../../base/text/plural.ts'
 
 export interface StillRead {
-  /** The variable, or the secret of a compose file. */
+  /** The name of the variable or compose secret. */
   readonly name: string
-  /** Who reads it, in words. */
+  /** A message that describes which programs read the value. */
   readonly text: string
 }
 
-/** Undefined for a place whose reader asks Vault. */
+/** Describes who still reads the value at a source location. Returns undefined if all of its users read from Vault. */
 export type StillReadOf = (place: Pick<ProvenPlace, 'entry' | 'origin'>) => StillRead | undefined
 
-/** `imported`: the readings that the entries were selected from. `files` may be chart values or compose files. */
+/**
+ * Builds a function that checks whether a location is still in use. `imported` contains the importer results that the
+ * entries were selected from, and `files` may include chart values and compose files.
+ */
 export function stillReadOf(
   imported: readonly Reading[],
   { services, code, moved, changes = [], podFiles = [] }: Readers,
@@ -45,21 +48,25 @@ export function stillReadOf(
     const kind = kinds.get(origin) ?? entry.kind
     if (kind === 'connection' || kind === 'variable') {
       const file = code.get(name) ?? (source === 'helm' ? inValues : inCompose).get(name)
-      if (file !== undefined) return { name, text: `${file} reads it from its environment` }
+      if (file !== undefined) return { name, text: `${file} reads the variable directly from the environment` }
       const user = place.kind === 'lines' ? keyUser(place.parts ?? [], podFiles) : undefined
       if (user !== undefined) return { name, text: user }
       const own = users.of(place)
       const isForOthers = own.length > 0 && own.every(({ mayRunAirflow }) => !mayRunAirflow)
-      return isForOthers ? { name, text: `read by ${listed(own)}` } : undefined
+      return isForOthers ? { name, text: `still used by ${listed(own)}` } : undefined
     }
-    if (source === 'helm') return { name, text: 'read by the pods that get it' }
-    if (place.kind === 'file' && place.name === undefined) return { name, text: 'read by the containers that mount it' }
+    if (source === 'helm') return { name, text: 'still used by the pods that receive the value' }
+    if (place.kind === 'file' && place.name === undefined)
+      return { name, text: 'still used by the containers that mount the file' }
     const all = [...new Set([...users.of(place), ...users.taking(name)])]
-    return { name, text: `read by ${all.length === 0 ? 'the programs that get it from here' : listed(all)}` }
+    return { name, text: `still used by ${all.length === 0 ? 'the programs that load this file' : listed(all)}` }
   }
 }
 
-/** Finds services by the places that set their environment variables, and by the variables that those values use. */
+/**
+ * Indexes services by the locations that set their environment variables, and by the variables that those values refer
+ * to.
+ */
 class ServiceIndex {
   readonly #byPlace = new Map<string, Set<ServiceReader>>()
   readonly #byTaken = new Map<string, Set<ServiceReader>>()
@@ -76,12 +83,12 @@ class ServiceIndex {
     }
   }
 
-  /** The services that get the variable that is set at this place. */
+  /** Returns the services that receive the variable set at this location. */
   of(place: Origin['place']): readonly ServiceReader[] {
     return place.kind === 'lines' ? [...(this.#byPlace.get(`${place.file}:${place.line}`) ?? [])] : []
   }
 
-  /** The services that use this variable in the value of one of their own. */
+  /** Returns the services with an environment value that refers to `variable`. */
   taking(variable: string): readonly ServiceReader[] {
     return [...(this.#byTaken.get(variable) ?? [])]
   }

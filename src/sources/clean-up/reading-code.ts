@@ -1,9 +1,12 @@
-/** Tells code that reads a name from text that only mentions it: comments, tests and files of other deployments. Pure. */
+/**
+ * Distinguishes code that may read a variable from text that only mentions it, such as comments, tests and files for
+ * other deployments. Pure.
+ */
 import type { CodeFile } from '../dags/index.ts'
 
 const TEST =
   /(?:^|\/)(?:tests?\/|(?:test_[^/]*|[^/]*_test|conftest)\.py$|(?:pytest|tox)\.ini$|pyproject\.toml$|setup\.cfg$)/
-/** Files of CI, of editors and of other ways to deploy. */
+/** Path patterns for files that belong to CI, editors or other deployment methods. */
 const DEPLOYS: readonly RegExp[] = [
   /(?:^|\/)\.(?:github|gitlab|circleci|devcontainer|vscode|idea)\//,
   /(?:^|\/)(?:k8s|kubernetes|helm|charts?|manifests|terraform|ansible)\/.*\.(?:ya?ml|json|tpl)$/,
@@ -13,7 +16,10 @@ const DEPLOYS: readonly RegExp[] = [
 ]
 const IN_CODE_FOLDER = /(?:^|\/)(?:dags|plugins|include)\//
 
-/** Airflow parses a file in its DAG folder whatever its name is. */
+/**
+ * Checks whether a file is a test. A file in a code folder that defines a DAG does not count, because Airflow parses it
+ * regardless of its name.
+ */
 export function isTest({ path, text }: CodeFile): boolean {
   return TEST.test(path) && !/\bDAG\(|@dag\b/.test(IN_CODE_FOLDER.test(path) ? text : '')
 }
@@ -23,14 +29,14 @@ function isOtherDeployment({ path, text }: CodeFile): boolean {
   return DEPLOYS.some((pattern) => pattern.test(path)) || (/\.ya?ml$/.test(path) && /^apiVersion:/m.test(text))
 }
 
-/** The files that may read Airflow's environment, without their comments. */
+/** Returns the files that may read Airflow's environment, with comments stripped. */
 export function readingCode(files: readonly CodeFile[]): CodeFile[] {
   return files
     .filter((file) => !isTest(file) && !isOtherDeployment(file))
     .map(({ path, text }) => ({ path, text: withoutComments(path, text) }))
 }
 
-/** The files that may describe pods: code, and Kubernetes manifests. */
+/** Returns the files that may define pods: code and Kubernetes manifests. */
 export function podFilesIn(files: readonly CodeFile[]): CodeFile[] {
   const isManifest = (file: CodeFile): boolean =>
     /\.(?:ya?ml|json)$/.test(file.path) && /^\s*"?apiVersion"?:/m.test(file.text) && !isTest(file)
@@ -39,9 +45,9 @@ export function podFilesIn(files: readonly CodeFile[]): CodeFile[] {
 
 const STRING = String.raw`"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'`
 const LONG_STRING = String.raw`"""[^]*?"""|'''[^]*?'''`
-/** A long string at the start of a file, or on the line after `def …:` or `class …:`. */
+/** Matches a triple-quoted string at the start of a file, or on the line after `def …:` or `class …:`. */
 const DOCSTRING = String.raw`(?:^|(?<=\)(?: *->[^\n]+)?:|\bclass \w+:)[ \t\r]*\n)\s*(?:${LONG_STRING})`
-/** The first group is what stays. */
+/** Patterns that match comments. The first group captures string literals, which must be preserved. */
 const PYTHON = new RegExp(`${DOCSTRING}|(${LONG_STRING}|${STRING})|#.*`, 'g')
 const SQL = new RegExp(String.raw`(${STRING})|--.*`, 'g')
 const OTHER = new RegExp(String.raw`(${STRING})|(?<!\S)#.*`, 'g')

@@ -1,18 +1,18 @@
 /**
- * Undoes a clean-up in one file, or repeats it when it was interrupted. Pure.
+ * Undoes a clean-up in one file, or reapplies an interrupted clean-up. Pure.
  *
- * A file that is still as the clean-up left it becomes byte for byte what it was. In a file that was edited since, each
- * hunk is put back by itself: in place of the lines that replaced it, or between the lines that stood around it. A hunk
- * is not put back when neither is found, or when its variable has been set again.
+ * A file that has not changed since the clean-up is restored byte for byte. In a file that was edited since, each hunk
+ * is restored separately, either in place of the lines that replaced it or between its original context lines. A hunk
+ * is skipped if neither can be found, or if its variable has been set again.
  */
 import { statementsOf } from './dotenv-statements.ts'
 import { linesOf, onOneLine } from './text-edit.ts'
 import type { Digests, RecordedFile, RecordedHunk } from './undo-record.ts'
 
 export interface Restored {
-  /** `latin1`. */
+  /** The restored content, as a `latin1` string. */
   readonly text: string
-  /** Names that were put back by this. */
+  /** The names of the variables that were restored. */
   readonly names: readonly string[]
   readonly left: readonly { readonly names: readonly string[]; readonly text: string }[]
 }
@@ -20,7 +20,8 @@ export interface Restored {
 export function restored(current: string, file: RecordedFile, digests: Digests): Restored {
   const direct = restoredAsIs(current, file, digests)
   if (direct.left.length === 0) return direct
-  // git may have converted all line endings since. The file keeps those that it has now.
+  // git may have converted the line endings since the clean-up. Retry with the other style, but keep the file's current
+  // line endings.
   const [now, earlier] = current.includes('\r\n') ? ['\r\n', '\n'] : ['\n', '\r\n']
   const ended = (text: string, end: string): string => text.replaceAll(/\r?\n/g, end)
   if (ended(current, now) !== current) return direct
@@ -42,8 +43,10 @@ function restoredAsIs(current: string, file: RecordedFile, digests: Digests): Re
     const place = placeOf(hunk, lines, { from, expected: hunk.line + drift }, digests)
     if (place === 'restored') continue
     const again = hunk.names.filter((name) => setNow.has(name) && !isSetBy(hunk.after, name))
-    if (place === undefined) left.push({ names: hunk.names, text: 'its place was edited since' })
-    else if (again.length > 0) left.push({ names: hunk.names, text: `${again.map(onOneLine).join(', ')} is set again` })
+    if (place === undefined)
+      left.push({ names: hunk.names, text: 'the surrounding lines were edited after the clean-up' })
+    else if (again.length > 0)
+      left.push({ names: hunk.names, text: `${again.map(onOneLine).join(', ')} was set again after the clean-up` })
     else {
       found.push({ ...hunk, line: place })
       drift = place - hunk.line
@@ -54,8 +57,8 @@ function restoredAsIs(current: string, file: RecordedFile, digests: Digests): Re
 }
 
 /**
- * The file with the recorded clean-up done, for a clean-up that is carried out or continued. Undefined when the file is
- * no longer as it was before the clean-up.
+ * Returns the file content with the recorded clean-up applied. Returns undefined if the file no longer matches its
+ * state before the clean-up.
  */
 export function cleaned(current: string, file: RecordedFile, digests: Digests): string | undefined {
   if (digests.of(current) !== file.before) return undefined
@@ -73,14 +76,17 @@ function putBack(lines: readonly string[], hunks: readonly RecordedHunk[]): stri
   const all = [...lines]
   for (const { line, before, after } of [...hunks].sort((a, b) => b.line - a.line)) {
     const there = all.slice(line, line + linesOf(after).length)
-    // An editor may have added a line end to the last line since.
+    // A text editor may have added a final newline since the clean-up.
     const ended = after !== '' && there.join('') !== after ? (/\r?\n$/.exec(there.join(''))?.[0] ?? '') : ''
     all.splice(line, there.length, `${before}${ended}`)
   }
   return all.join('')
 }
 
-/** The line at which to put a hunk back. Undefined: its place was not found. `restored`: its lines are back already. */
+/**
+ * Returns the line at which to restore a hunk, `'restored'` if its lines are already back, or undefined if its position
+ * cannot be found.
+ */
 function placeOf(
   hunk: RecordedHunk,
   lines: readonly string[],

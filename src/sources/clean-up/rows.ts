@@ -1,19 +1,21 @@
 /**
- * Rows of Airflow's database in a clean-up: compares each planned change with the row as it is now, and decides whether
- * the change can be made. The same decides about the reversed change when a clean-up is undone. Pure, except for
- * `readAllRows`.
+ * Compares each planned change to Airflow's database with the current row, and decides whether the change can be
+ * applied. An undo runs the same check on the reversed change. Pure, except for `readAllRows`.
  *
- * Values stay as the database has them: encrypted ones stay encrypted. If Airflow's Fernet key is rotated and the old
- * key is dropped, Airflow cannot read a row that is put back afterwards.
+ * Values are recorded exactly as the database stores them, so encrypted values stay encrypted. If Airflow's Fernet key
+ * is rotated and the old key is dropped, Airflow cannot read rows that are restored afterwards.
  */
 import type { AirflowDatabase, Columns, RawRow, RowChange } from '../../airflow/db/index.ts'
 import type { FoundEntry } from '../read/found.ts'
 import { isSameJson, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 
-/** What a clean-up needs of the database. */
+/** The database operations that a clean-up needs. */
 export type RowStore = Pick<AirflowDatabase, 'identity' | 'readRows' | 'changeRows'>
 
-/** What a row holds now. `finding`: it cannot be read. `blanked`: an earlier clean-up emptied it. */
+/**
+ * The result of reading a row. `finding` means that the row is unreadable, and `blanked` that an earlier clean-up
+ * emptied it.
+ */
 export type RowReading =
   | { readonly kind: 'found'; readonly found: FoundEntry }
   | { readonly kind: 'finding' }
@@ -32,10 +34,10 @@ export async function readAllRows(store: RowStore, signal?: AbortSignal): Promis
   return rows
 }
 
-/** What to do with a planned change, given the row as it is now. */
+/** The action to take for a planned change, given the row's current state. */
 export type RowFate =
   | { readonly kind: 'change'; readonly change: RowChange }
-  /** The row already is as the change would make it. */
+  /** The row is already in the planned state. */
   | { readonly kind: 'done' }
   /** The change cannot be made; `text` says why. */
   | { readonly kind: 'other'; readonly text: string }
@@ -55,17 +57,20 @@ export class RowIndex {
     return this.#byId.get(`${table}:${rowId}`)
   }
 
-  /** `key`: the conn_id or key of the row that the change is about. */
+  /** Decides whether a planned change can be applied. `key` is the conn_id or variable key of the affected row. */
   fateOf(change: RowChange, key: string): RowFate {
     const now = this.find(change)?.columns
     if (isSameJson(now, change.after)) return { kind: 'done' }
     if (!isSameJson(now, change.before)) {
-      return { kind: 'other', text: now === undefined ? 'the row is gone' : 'the row was changed since' }
+      return {
+        kind: 'other',
+        text: now === undefined ? 'the row no longer exists' : 'the row has been modified in the meantime',
+      }
     }
     const other = change.before === undefined ? this.#byKey.get(`${change.table}:${key}`) : undefined
     return other === undefined
       ? { kind: 'change', change }
-      : { kind: 'other', text: 'there is another row of this name' }
+      : { kind: 'other', text: 'another row with the same id now exists' }
   }
 }
 

@@ -1,44 +1,44 @@
 /**
- * Applies edits of the decoded text of a file to its bytes. Everything outside the edits stays byte for byte, including
- * a byte order mark and lines that are not UTF-8. Pure.
+ * Translates edits of a file's decoded text into edits of its bytes. Everything outside the edits is preserved byte for
+ * byte, including a byte order mark and lines that are not valid UTF-8. Pure.
  *
  * Bytes are handled as `latin1` strings, in which each character is one byte.
  */
 import { decodeText, type TextFile } from '../read/text-files.ts'
 
-/** What takes the place of a removed line: a comment that says where the value is now, or nothing. */
+/** Whether a removed line is replaced with a comment that gives the value's Vault path, or simply deleted. */
 export type TextMode = 'comment' | 'remove'
 
 export interface TextEdit {
   readonly name: string
-  /** Where the edit begins in the decoded text. */
+  /** The start offset in the decoded text. */
   readonly start: number
   readonly end: number
   readonly text: string
-  /** The old and the new lines for a diff, without their values. */
+  /** The removed (`minus`) and added (`plus`) lines for a diff, with values hidden. */
   readonly minus: readonly string[]
   readonly plus: readonly string[]
 }
 
-/** Whole lines of a file, and the lines that replace them. */
+/** A run of whole lines in a file, and the lines that replace them. */
 export interface Hunk {
   readonly names: readonly string[]
-  /** Index of the first line, in the file before and after the edit. */
+  /** The 0-based index of the hunk's first line, before and after the edit. */
   readonly lineBefore: number
   readonly lineAfter: number
-  /** The lines with their line ends, as `latin1`; empty when there are none. */
+  /** The old and new lines as `latin1` strings, including line endings. Empty if there are no lines. */
   readonly before: string
   readonly after: string
 }
 
-/** The comment that takes the place of a line. */
+/** Returns the comment that replaces a removed line. */
 export function movedComment(name: string, path: string): string {
   return `# ${onOneLine(name)} is in Vault: ${onOneLine(path)} (moved by Plenum)`
 }
 
 /**
- * Escapes line ends and control characters as JSON does, so that a name stays on its line and cannot control a
- * terminal.
+ * Escapes line breaks and control characters as `\uXXXX`, so that a name stays on one line and cannot inject terminal
+ * escape sequences.
  */
 export function onOneLine(text: string): string {
   return text.replaceAll(/[\p{Cc}\u2028\u2029]/gu, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`)
@@ -72,7 +72,7 @@ export function hunksOf(file: TextFile, edits: readonly TextEdit[]): Hunk[] {
 
 type Piece = Omit<TextEdit, 'minus' | 'plus'>
 
-/** Collects the first edits that touch the same or adjacent lines, with the whole lines around them. */
+/** Builds one hunk from the leading edits that touch the same or adjacent lines, extended to whole lines. */
 function gather(bytes: string, pieces: readonly Piece[]) {
   const from = lineStart(bytes, pieces[0]?.start ?? 0)
   let to = from
@@ -82,7 +82,7 @@ function gather(bytes: string, pieces: readonly Piece[]) {
   for (;;) {
     const piece = pieces[count]
     if (piece !== undefined && (count === 0 || piece.start < to || lineStart(bytes, piece.start) === to)) {
-      if (piece.start < done) throw new RangeError('two edits of one file reach into each other')
+      if (piece.start < done) throw new RangeError('two edits to the same file overlap')
       after += bytes.slice(done, piece.start) + piece.text
       done = piece.end
       to = Math.max(to, lineEnd(bytes, piece.start, piece.end))
@@ -90,7 +90,8 @@ function gather(bytes: string, pieces: readonly Piece[]) {
       continue
     }
     const text = after + bytes.slice(done, to)
-    // The line's end was removed but its beginning stays (a byte order mark, for example), so the next line joins it.
+    // If a line break was removed but the start of its line remains (such as a byte order mark), extend the hunk to the
+    // next line.
     if (text === '' || text.endsWith('\n') || to >= bytes.length) {
       return { taken: pieces.slice(0, count), from, to, after: text }
     }
@@ -98,7 +99,7 @@ function gather(bytes: string, pieces: readonly Piece[]) {
   }
 }
 
-/** Replaces the lines of all hunks in the bytes of the file. */
+/** Applies the hunks to a file's bytes and returns the result. */
 export function withHunks(bytes: Buffer, hunks: readonly Hunk[]): Buffer {
   const lines = linesOf(bytes.toString('latin1'))
   for (const { lineBefore, before, after } of [...hunks].reverse()) {
@@ -107,7 +108,7 @@ export function withHunks(bytes: Buffer, hunks: readonly Hunk[]): Buffer {
   return Buffer.from(lines.join(''), 'latin1')
 }
 
-/** Splits a text into lines. Each keeps its `\n`, which the last one may lack. */
+/** Splits a string into lines, keeping each line's `\n`. The last line may not have one. */
 export function linesOf(text: string): string[] {
   return text === '' ? [] : text.split(/(?<=\n)/)
 }
@@ -122,7 +123,7 @@ function lineEnd(bytes: string, start: number, end: number): number {
   return next === -1 ? bytes.length : next + 1
 }
 
-/** Returns a function that turns an offset in the decoded text into an offset in the bytes. */
+/** Returns a function that converts an offset in the decoded text to a byte offset. */
 function byteOffsets(file: TextFile): (at: number) => number {
   const { text, badLines } = decodeText(file)
   const bad = new Set(badLines)
@@ -135,7 +136,7 @@ function byteOffsets(file: TextFile): (at: number) => number {
   for (const [index, bytes] of byteLines.entries()) {
     const line = textLines[index] ?? ''
     starts.push(start)
-    // Bytes that decoding dropped at the front of a line are a byte order mark.
+    // If a line has more bytes than its decoded text, the extra bytes are a leading byte order mark.
     byteStarts.push(byteStart + (bad.has(index + 1) ? 0 : bytes.length - Buffer.byteLength(line)))
     start += line.length
     byteStart += bytes.length

@@ -1,10 +1,9 @@
 /**
- * Plans the clean-up of text files: which lines of `.env` files, compose files and chart values are removed. Pure.
+ * Plans which lines a clean-up removes from `.env` files, compose files and chart values. Pure.
  *
- * Compose files are edited first. Then `.env` files are edited, where variables stay that the edited compose files
- * still use. The importers read the result again. When an edit uncovers an older value that had been overridden (in a
- * base file under an override, or in a merged mapping), that value is removed as well. If anything else changed, no
- * file is edited.
+ * Compose files are edited first, then `.env` files, keeping any variables that the edited compose files still use. The
+ * importers then read the result again. If an edit exposes a previously overridden value (in a base file or a merged
+ * mapping), that value is removed too. If anything else changed, no file is edited.
  */
 import type { FoundEntry, Part, Reading } from '../read/found.ts'
 import { decodeText, type TextFile } from '../read/text-files.ts'
@@ -31,7 +30,7 @@ import { editValues } from './values-edit.ts'
 export interface TextPlan {
   readonly files: readonly FileEdit[]
   readonly left: readonly LeftPlace[]
-  /** Other places in the files that hold a copy of a removed value. */
+  /** Other locations in the edited files that still contain a removed value. */
   readonly copies: readonly ByHand[]
 }
 
@@ -49,7 +48,9 @@ export function planTexts(
   const goals = editable.flatMap((place) => goalsOf(place, imported, now, left))
   const planned = settle(goals, imported, now, texts)
   if (planned === undefined) {
-    const rest = goals.map(({ place }) => leftPlace(place, 'kept', 'removing it would change how the files are read'))
+    const rest = goals.map(({ place }) =>
+      leftPlace(place, 'kept', 'removing the value would change how the rest of the files are interpreted'),
+    )
     return { ...NOTHING, left: [...left, ...rest] }
   }
   const kept = [...planned].flatMap(([file, { result }]) => keptPlaces(file.path, result, goals))
@@ -61,7 +62,7 @@ export function planTexts(
   return { files, left: [...left, ...kept], copies: copiesOf(planned) }
 }
 
-/** A place to clean up, at the lines where it is now. */
+/** A location to clean up, with its current line numbers. */
 interface Goal extends PlacedTarget {
   readonly identity: string
   readonly file: string
@@ -74,9 +75,9 @@ function goalsOf(place: ProvenPlace, imported: ImportedValues, now: readonly Rea
   const there = foundIn(now).filter((one) => isSamePlace(one, place))
   const value = imported.at(place.origin)
   const same = there.filter((one) => imported.of(one) === value)
-  if (there.length === 0) left.push(leftPlace(place, 'gone', 'it is no longer there'))
+  if (there.length === 0) left.push(leftPlace(place, 'gone', 'the value is no longer in the file'))
   else if (same.length === 0)
-    left.push(leftPlace(place, 'changed', 'it was changed since it was imported: import it again'))
+    left.push(leftPlace(place, 'changed', 'the value changed after it was imported: import it again'))
   return same.flatMap((one) => goalAt(one, place, imported))
 }
 
@@ -101,12 +102,15 @@ interface Planned {
 
 type PlannedFiles = ReadonlyMap<TextFile, Planned>
 
-/** The most rounds of editing. Each uncovers one more layer of overridden values, and no hub has that many. */
+/**
+ * The maximum number of editing rounds. Each round exposes one more layer of overridden values, and real projects have
+ * far fewer layers.
+ */
 const MAX_ROUNDS = 8
 
 /**
- * Plans the edits, and more of them for the values that they uncover. Undefined when anything else would change its
- * meaning.
+ * Plans the edits, repeating until no more overridden values are exposed. Returns undefined if the edits would change
+ * the meaning of anything else.
  */
 function settle(
   goals: readonly Goal[],
@@ -155,13 +159,14 @@ function isMeant({ origin: { place } }: FoundEntry, goals: readonly Goal[], iden
 }
 
 /**
- * The goal for a value that an edit uncovered: an older value of the same variable, which is removed too. Its lines are
- * those in the file before the edit.
+ * Returns the goal that removes an overridden value exposed by an edit. Its line numbers refer to the file before the
+ * edit.
  */
 function goalUnder(found: FoundEntry, goals: readonly Goal[], planned: PlannedFiles, imported: ImportedValues): Goal[] {
   const { place } = found.origin
   const above = place.kind === 'lines' ? goals.find(({ name }) => name === place.name) : undefined
-  // The parts of a goal in chart values are all its places, so nothing is below it.
+  // A goal in chart values already lists all of its locations in `parts`, so removing it cannot expose an overridden
+  // value.
   if (place.kind !== 'lines' || above === undefined || above.editor === 'values') return []
   const hunks = [...planned].find(([file]) => file.path === place.file)?.[1].hunks ?? []
   const drift = hunks.reduce(
@@ -193,7 +198,7 @@ function editFiles(goals: readonly Goal[], { files, mode, readers = [] }: Finish
     const all = [...files.values(), ...readers.filter(({ path }) => !files.has(path))]
     for (const [file, result] of editValues(all.filter(isTree), inValues, mode)) plan(file, result)
   }
-  // A compose file may use variables of a `.env` even if it is not edited itself.
+  // A compose file may use variables from a `.env` even if the compose file itself is not edited.
   const composed = [...files.values()].flatMap((file) => {
     const others = inFile(file.path, 'dotenv').length > 0 ? [] : [file]
     return planned.get(file)?.after ?? others
@@ -218,12 +223,15 @@ function takenBy(file: TextFile): readonly string[] {
   return isTree(file) ? namesTaken(decodeText(file).text) : []
 }
 
-/** Whether the file is YAML or JSON, not a list of assignments. */
+/** Checks whether the file is YAML or JSON rather than a list of assignments. */
 function isTree({ path }: TextFile): boolean {
   return /\.(?:ya?ml|json)$/i.test(path)
 }
 
-/** Drops duplicates: several services may get the same entry through an anchor, and a `.env` file is edited by name. */
+/**
+ * Removes duplicate goals. Several services may share one entry through an anchor, and `.env` files are edited by
+ * variable name.
+ */
 function distinct(goals: readonly Goal[]): Goal[] {
   return [
     ...new Map(
@@ -259,7 +267,7 @@ function fileEdit(file: TextFile, { result, hunks, after }: Planned, setters: Re
   }
 }
 
-/** The names that `.env` files still set after the clean-up, each with its file. */
+/** Maps each variable that is still set in a `.env` file after the clean-up to that file. */
 function settersOf(planned: PlannedFiles, { files, readers = [] }: FinishTexts): Map<string, TextFile> {
   const others = readers.filter(({ path }) => !files.has(path))
   const now = [...files.values(), ...others].map((file) => planned.get(file)?.after ?? file)
@@ -275,8 +283,8 @@ function settersOf(planned: PlannedFiles, { files, readers = [] }: FinishTexts):
 }
 
 /**
- * Notes on variables that a removed value used as `${NAME}` and that a `.env` file still sets: the secret is still
- * there.
+ * Returns a note for each variable that a removed value referred to as `${NAME}` and that a `.env` file still sets,
+ * because the secret remains in that file.
  */
 function sourcesLeft(values: ReadonlyMap<string, Sensitive<string>>, setters: ReadonlyMap<string, TextFile>): string[] {
   return [...values].flatMap(([name, value]) => {
@@ -285,15 +293,18 @@ function sourcesLeft(values: ReadonlyMap<string, Sensitive<string>>, setters: Re
       const file = setters.get(variable)
       return file === undefined
         ? []
-        : [`${onOneLine(name)}: its value came from ${variable}, which stays in ${file.shown}`]
+        : [`the value of ${onOneLine(name)} came from ${variable}, which is still set in ${file.shown}`]
     })
   })
 }
 
-/** The shortest value whose copies are looked for, in characters. Shorter texts occur everywhere. */
+/** The minimum length of a value to search for copies of. Shorter values would cause too many false matches. */
 const SHORTEST_COPY = 8
 
-/** Finds copies of the values: comments with an old password, other names with the same value. */
+/**
+ * Finds leftover copies of the removed values, such as an old password in a comment or another variable with the same
+ * value.
+ */
 function copiesOf(planned: PlannedFiles): ByHand[] {
   const values = [...planned.values()].flatMap(({ result }) => [...result.values])
   return [...planned.values()].flatMap(({ after }) => {
@@ -307,7 +318,7 @@ function copiesOf(planned: PlannedFiles): ByHand[] {
         {
           where,
           ids: [name],
-          text: `the value of ${onOneLine(name)} is here once more: remove it when nothing reads it here`,
+          text: `this line contains a copy of the value of ${onOneLine(name)}: remove the copy once nothing uses it`,
         },
       ]
     })

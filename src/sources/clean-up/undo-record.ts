@@ -1,15 +1,16 @@
 /**
- * The undo record: everything that a clean-up removes, so that it can be put back. Pure.
+ * The undo record, which contains everything that a clean-up removes so that it can be restored. Pure.
  *
  *   { format: 1, id, createdAt, source, contextKey: <hex>,
  *     rows:  [{ id, table, rowId, before: {column: value}, after: {…} | null }],
  *     files: [{ path, shown, before: <digest>, after: <digest>,
  *               hunks: [{ names, line, before: <bytes>, after: <bytes>, above: <context>, below: <context> }] }] }
  *
- * `<bytes>` is `{"text": "…"}`, or `{"base64": "…"}` where the lines are not UTF-8. The lines around a hunk may hold
- * other secrets, so `<context>` has only a keyed digest of them; `contextKey` is the key.
+ * `<bytes>` is `{"text": "…"}`, or `{"base64": "…"}` if the lines are not valid UTF-8. The lines around a hunk may
+ * contain other secrets, so `<context>` stores only their digest, keyed with `contextKey`.
  *
- * Invariant: a record that can be decoded is complete. It holds secrets, and exists only in Vault and in memory.
+ * Invariant: a record that decodes successfully is complete. Records contain secrets, so they exist only in Vault and
+ * in memory.
  */
 import type { Columns, RowChange } from '../../airflow/db/index.ts'
 import {
@@ -25,20 +26,20 @@ import type { FinishPlan } from './finish-plan.ts'
 import { type Hunk, linesOf } from './text-edit.ts'
 import { isJsonObject } from '../../airflow/index.ts'
 
-/** How many lines above and below a hunk must be unchanged for its place to be recognised. */
+/** The number of lines above and below a hunk that must be unchanged for an undo to locate the hunk. */
 const CONTEXT_LINES = 2
 
 export interface Context {
-  /** How many lines the digest covers; fewer than usual at the ends of the file. */
+  /** The number of lines that the digest covers. Less than `CONTEXT_LINES` near the start or end of the file. */
   readonly lines: number
   readonly digest: string
 }
 
 export interface RecordedHunk {
   readonly names: readonly string[]
-  /** The hunk's line in the file as the clean-up left it, from 0. */
+  /** The hunk's 0-based line number in the cleaned file. */
   readonly line: number
-  /** `latin1`. */
+  /** The lines before and after the clean-up, as `latin1` strings. */
   readonly before: string
   readonly after: string
   readonly above: Context
@@ -48,7 +49,7 @@ export interface RecordedHunk {
 export interface RecordedFile {
   readonly path: string
   readonly shown: string
-  /** Digests of the whole file. */
+  /** Digests of the whole file, before and after the clean-up. */
   readonly before: string
   readonly after: string
   readonly hunks: readonly RecordedHunk[]
@@ -63,14 +64,14 @@ export interface UndoRecord {
   readonly id: string
   /** Unix ms. */
   readonly createdAt: number
-  /** What was cleaned up, in words for people. */
+  /** A human-readable description of the source that was cleaned up. */
   readonly source: string
   readonly digests: Digests
   readonly rows: readonly RecordedRow[]
   readonly files: readonly RecordedFile[]
 }
 
-/** Keyed digests of `latin1` text. */
+/** Computes keyed digests of `latin1` strings. */
 export class Digests {
   readonly #bytes: Buffer
   readonly #key: FingerprintKey
@@ -94,7 +95,10 @@ export class Digests {
     return { lines: there.length, digest: this.of(there.join('')) }
   }
 
-  /** Whether the lines above `at` are still the recorded ones. `isBelow` does the same for the lines from `at` on. */
+  /**
+   * Checks whether the lines above `at` match the recorded context. `isBelow` does the same for the lines starting at
+   * `at`.
+   */
   isAbove(lines: readonly string[], at: number, { lines: count, digest }: Context): boolean {
     return (count === CONTEXT_LINES || at === count) && at >= count && this.above(lines, at, count).digest === digest
   }
@@ -115,7 +119,7 @@ export interface RecordOptions {
   readonly id: string
   readonly createdAt: number
   readonly source: string
-  /** 32 random bytes. */
+  /** The digest key: 32 random bytes. */
   readonly contextKey: Buffer
 }
 
@@ -183,10 +187,12 @@ export function encodeRecord({ id, createdAt, source, digests, rows, files }: Un
 
 /** @throws {FinishError} 'finish-undo-broken'. */
 export function decodeRecord(value: Json): UndoRecord {
-  const record = new RecordParser(value, 'the record')
+  const record = new RecordParser(value, 'record')
   if (record.number('format') !== FORMAT) {
-    const text = 'the undo record is of a form that this version of Plenum does not know'
-    throw new FinishError('finish-undo-broken', text, { hint: 'use the version that wrote it, or a newer one' })
+    const text = "this version of Plenum does not support the undo record's format"
+    throw new FinishError('finish-undo-broken', text, {
+      hint: 'use the version of Plenum that wrote the record, or a newer one',
+    })
   }
   return {
     id: record.text('id'),
@@ -240,8 +246,8 @@ function decodeBytes(bytes: RecordParser): string {
 }
 
 /**
- * Reads members of known types, or throws 'finish-undo-broken'. Its errors name the member, and show nothing of its
- * value.
+ * Reads typed fields from an undo record, and throws 'finish-undo-broken' if a field is missing or invalid. Errors name
+ * the field but never include its value.
  */
 class RecordParser {
   readonly #record: Readonly<Record<string, Json>>
@@ -293,8 +299,8 @@ class RecordParser {
 
   refuse(key?: string): never {
     const where = key === undefined ? this.#name : `${this.#name}, ${key}`
-    throw new FinishError('finish-undo-broken', `the undo record cannot be read: ${where}`, {
-      hint: 'older versions of it may still lie in Vault',
+    throw new FinishError('finish-undo-broken', `cannot read the undo record: invalid data at ${where}`, {
+      hint: 'check whether Vault still has an older version of the record',
     })
   }
 }

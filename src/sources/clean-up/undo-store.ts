@@ -1,16 +1,16 @@
 /**
- * Stores the undo records of clean-ups in Vault.
+ * Stores clean-up undo records in Vault.
  *
- *   plenum/<hub>/undo/<id>/0001, 0002, …   {"part": "<base64>"}: the record as JSON, cut into pieces of at most 400 kB
- *   plenum/<hub>/undo/<id>/index           {"format": 1, "state", "steps", "parts", "bytes", …}: how far the clean-up
- *                                          is, what it is about, and which database the rows came from
+ *   plenum/<hub>/undo/<id>/0001, 0002, …   {"part": "<base64>"}: the record as JSON, split into parts of at most 400 kB
+ *   plenum/<hub>/undo/<id>/index           {"format": 1, "state", "steps", "parts", "bytes", …}: the clean-up's
+ *                                          progress, what it covers, and which database the rows came from
  *
- * The index is written last: a record that has one is complete. Its state goes `prepared` -> `done` -> `undone`. Each
- * change is written with check-and-set, so that the second of two runs that work on the same record is refused.
+ * The index is written last, so a record that has an index is complete. The state goes `prepared` -> `done` ->
+ * `undone`. Every update uses check-and-set, so if two runs work on the same record, the second one fails.
  *
- * A record holds secrets that stood in clear text before. Vault keeps it until `forgetUndo` removes it with all its
- * versions. The pieces are removed first, so that after an interrupted removal the index still says what the record was
- * about.
+ * A record contains secrets that were previously stored in plaintext. It stays in Vault until `forgetUndo` deletes all
+ * of its versions. The parts are deleted first, so that the index still describes the record if the deletion is
+ * interrupted.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { ownFolder } from '../../hub/index.ts'
@@ -45,13 +45,13 @@ export interface UndoIndex {
   readonly createdAt: number
   readonly source: string
   readonly rows: number
-  /** The database that the rows came from. Undefined in older records, which do not name it. */
+  /** The database that the rows came from. Undefined in records written by earlier releases. */
   readonly database: DatabaseIdentity | undefined
-  /** The files as they are shown to people. */
+  /** The display names of the edited files. */
   readonly files: readonly string[]
   readonly parts: number
   readonly bytes: number
-  /** The steps of the clean-up that are done: `rows`, and the path of each file. */
+  /** The completed steps of the clean-up: `rows` for the database, and the path of each finished file. */
   readonly steps: readonly string[]
 }
 
@@ -62,23 +62,29 @@ export interface StoredUndo {
   readonly record: UndoRecord
 }
 
-/** `incomplete`: the pieces of a clean-up that ended before it changed anything. */
+/**
+ * An item in the list of undo records. `incomplete` is a partly written record from a clean-up that stopped before
+ * changing anything.
+ */
 export type UndoListed =
   | { readonly kind: 'record'; readonly index: UndoIndex }
   | { readonly kind: 'incomplete'; readonly id: string }
 
-/** Base64 of this many bytes, with what Vault puts around it, is below 400 kB. */
+/** The size of each part in bytes, chosen to stay under 400 kB after base64 encoding and Vault's overhead. */
 const PART_BYTES = 288_000
 const AT_ONCE = 4
 const INDEX = 'index'
 
-/** An id that sorts by time and differs from others of the same second. `random`: at least 4 bytes. */
+/** Returns an id that sorts by time and is unique within a second. `random` must be at least 4 bytes long. */
 export function newUndoId(now: number, random: Buffer): string {
   const time = new Date(now).toISOString().replaceAll(/[-:]|\.\d+/g, '')
   return `${time.toLowerCase()}-${random.subarray(0, 4).toString('hex')}`
 }
 
-/** Writing the same record again is no error. @throws {FinishError} 'finish-undo-taken'. */
+/**
+ * Writes an undo record to Vault. Writing the same record twice is not an error.
+ * @throws {FinishError} 'finish-undo-taken'.
+ */
 export async function writeUndo(
   store: UndoStore,
   record: UndoRecord,
@@ -106,8 +112,8 @@ export async function writeUndo(
   const path = indexPath(store, record.id)
   const there = await readSecret(store.client, store.mount, path)
   if (there.kind !== 'found') await put(store, path, encodeIndex(index), 0)
-  // The pieces are ours: otherwise `put` would have refused them. The index may have advanced since, so only its size
-  // is compared.
+  // The stored parts match ours, or `put` would have thrown. The index may have been updated since it was first
+  // written, so compare only the record size.
   else if (decodeIndex(there.data.reveal(), record.id).bytes !== bytes.length) throw taken(path)
 }
 
@@ -129,12 +135,15 @@ export async function readUndo(store: UndoStore, id: string, signal?: AbortSigna
   return { index, version: read.version, record: decodeRecord(value) }
 }
 
-/** Writes a new index over the one at `version`, and returns the new version. @throws {FinishError} 'finish-busy'. */
+/**
+ * Replaces the index at `version` and returns the new version.
+ * @throws {FinishError} 'finish-busy'.
+ */
 export async function advanceUndo(store: UndoStore, index: UndoIndex, version: number): Promise<number> {
   return put(store, indexPath(store, index.id), encodeIndex(index), version)
 }
 
-/** The newest first. */
+/** Lists the undo records, newest first. */
 export async function listUndo(store: UndoStore, signal?: AbortSignal): Promise<readonly UndoListed[]> {
   const { client, mount } = store
   const keys = await listSecrets(client, mount, undoFolder(store), signal)
@@ -145,14 +154,15 @@ export async function listUndo(store: UndoStore, signal?: AbortSignal): Promise<
       ? { kind: 'record', index: decodeIndex(read.data.reveal(), id) }
       : { kind: 'incomplete', id }
   })
-  // An id has whole seconds, so it does not order two records of the same second.
+  // Ids only have one-second resolution, so sort by `createdAt` to order records from the same second.
   const records = listed.flatMap((one) => (one.kind === 'record' ? one : []))
   records.sort((a, b) => b.index.createdAt - a.index.createdAt)
   return listed.map((one) => (one.kind === 'record' ? (records.shift() ?? one) : one))
 }
 
 /**
- * Removes a record, or the pieces of one, for good. A missing record is no error: somebody else may have removed it.
+ * Permanently deletes an undo record, even an incomplete one. A missing record is not an error, since another user may
+ * have deleted it.
  */
 export async function forgetUndo(store: UndoStore, id: string, signal?: AbortSignal): Promise<void> {
   const { client, mount } = store
@@ -168,8 +178,8 @@ export async function forgetUndo(store: UndoStore, id: string, signal?: AbortSig
 }
 
 function unknown(store: UndoStore, id: string): FinishError {
-  return new FinishError('finish-undo-unknown', `there is no undo record ${id} of the hub ${store.hub}`, {
-    hint: '--undo --list shows the records that there are',
+  return new FinishError('finish-undo-unknown', `undo record ${id} not found in the hub ${store.hub}`, {
+    hint: 'pass `--undo --list` to list the undo records',
   })
 }
 
@@ -190,8 +200,8 @@ function isId(id: string): boolean {
 }
 
 /**
- * Writes data over version `cas` of a path, and returns the new version. If the same data are already there, that is a
- * success: the answer to an earlier attempt may have been lost.
+ * Writes `data` with check-and-set version `cas` and returns the new version. Also succeeds if the same data was
+ * already written, because the response to an earlier attempt may have been lost.
  */
 async function put(
   { client, mount }: UndoStore,
@@ -211,15 +221,18 @@ async function put(
     if (error.code !== 'vault-cas-mismatch') throw error
     throw cas === 0
       ? taken(path, error)
-      : new FinishError('finish-busy', `somebody else works on the undo record ${path}`, {
-          hint: 'wait for the other run to end, then run it again',
+      : new FinishError('finish-busy', `another process is using the undo record ${path}`, {
+          hint: 'wait for the other process to finish, then try again',
           cause: error,
         })
   }
 }
 
 function taken(path: string, cause?: unknown): FinishError {
-  return new FinishError('finish-undo-taken', `${path} holds another undo record`, { hint: 'run it again', cause })
+  return new FinishError('finish-undo-taken', `a different undo record already exists at ${path}`, {
+    hint: 'run the command again',
+    cause,
+  })
 }
 
 function encodeIndex({ steps, files, database, ...index }: UndoIndex): Sensitive<JsonRecord> {
@@ -258,7 +271,7 @@ function isTexts(value: Json | undefined): value is readonly string[] {
 }
 
 function broken(id: string): never {
-  throw new FinishError('finish-undo-broken', `the undo record ${id} is not whole`, {
-    hint: 'older versions of its parts may still lie in Vault',
+  throw new FinishError('finish-undo-broken', `undo record ${id} is incomplete or corrupt`, {
+    hint: "check whether Vault still has older versions of the record's parts",
   })
 }

@@ -1,8 +1,8 @@
 /**
- * Undoes a clean-up: puts back first the files, then the rows, wherever a place is still as the clean-up left it.
+ * Undoes a clean-up by restoring the files and then the rows, skipping anything that has changed since the clean-up.
  *
- * It is safe to run again, also after an interruption: what is already back stays as it is. The record becomes `undone`
- * when everything is back; until then the undoing can be repeated.
+ * An undo is safe to repeat, including after an interruption, because restored content is left alone. The record is
+ * marked `undone` once everything is restored. Until then, the undo can be retried.
  */
 import { noDatabase, type FinishPorts, requireSameDatabase, type Unsettled } from './execute.ts'
 import { FinishError } from './errors.ts'
@@ -16,13 +16,13 @@ import { advanceUndo, readUndo, type UndoState } from './undo-store.ts'
 export interface UndoOutcome {
   readonly id: string
   readonly state: UndoState
-  /** What this run put back: rows, and names by file. */
+  /** The rows that this run restored. `files` lists the restored variables by file. */
   readonly rows: readonly { readonly kind: 'connection' | 'variable'; readonly id: string }[]
   readonly files: readonly { readonly shown: string; readonly names: readonly string[] }[]
   readonly left: readonly Unsettled[]
 }
 
-/** @throws {FinishError}, and what the database and Vault throw. */
+/** @throws {FinishError}, or an error from the database or Vault. */
 export async function undoFinish(id: string, ports: FinishPorts): Promise<UndoOutcome> {
   const { index, version, record } = await readUndo(ports.store, id, ports.signal)
   if (record.rows.length > 0 && ports.database === undefined) throw noDatabase(record)
@@ -64,9 +64,9 @@ function restoreFile(
 }
 
 function whyNot(error: unknown): string | undefined {
-  if (isSystemError(error)) return `the system refuses it: ${error.code}`
+  if (isSystemError(error)) return `cannot read or write the file: ${error.code}`
   const isChanged = error instanceof FinishError && error.code === 'finish-file-changed'
-  return isChanged ? 'it was edited at the same time: run it again' : undefined
+  return isChanged ? 'the file was modified during the undo: run the command again' : undefined
 }
 
 async function restoreRows(

@@ -1,10 +1,10 @@
 /**
- * Removes environment variables from chart values, with the keys of `extraSecrets` and `extraConfigMaps` behind them.
- * Pure.
+ * Removes environment variables from chart values, together with the `extraSecrets` and `extraConfigMaps` keys that
+ * supply their values. Pure.
  *
- * Invariants: a variable is removed in all its places or in none. A key stays while any file refers to it. A list that
- * loses all its items becomes `[]`, so an earlier file's list stays replaced, and an empty Secret stays declared, so
- * `extraEnvFrom` still finds it.
+ * Invariants: a variable is removed from all of its locations or from none. A key is kept while any file refers to it.
+ * An emptied list becomes `[]`, so that it still overrides the list in an earlier file. An emptied Secret stays
+ * declared, so that `extraEnvFrom` can still find it.
  */
 import { parseDocument, visit } from 'yaml'
 import type { Part } from '../read/found.ts'
@@ -19,7 +19,9 @@ export interface ValuesTarget extends Target {
   readonly parts: readonly Part[]
 }
 
-/** `files` has those of the targets, and others that may refer to their keys. */
+/**
+ * Returns the edits for each file. `files` must include the targets' files and any others that may refer to their keys.
+ */
 export function editValues(
   files: readonly TextFile[],
   targets: readonly ValuesTarget[],
@@ -28,17 +30,17 @@ export function editValues(
   const own = files.filter(({ path }) => targets.some(({ parts }) => parts.some(({ file }) => file === path)))
   const kept = new Map<ValuesTarget, Kept>()
   for (;;) {
-    const going = targets.filter((target) => !kept.has(target))
-    const results = new Map(own.map((file) => [file, editFile(file, going, mode)]))
+    const toRemove = targets.filter((target) => !kept.has(target))
+    const results = new Map(own.map((file) => [file, editFile(file, toRemove, mode)]))
     const after = files.map((file) => {
       const edits = results.get(file)?.edits ?? []
       return { ...file, bytes: Buffer.from(edited(decodeText(file).text, edits)) }
     })
-    for (const target of going) {
+    for (const target of toRemove) {
       const text = obstacleOf(target, results, after)
       if (text !== undefined) kept.set(target, { name: target.name, text })
     }
-    if (going.some((target) => kept.has(target))) continue
+    if (toRemove.some((target) => kept.has(target))) continue
     const keptIn = ({ path }: TextFile): Kept[] => [...kept].flatMap(([{ file }, one]) => (file === path ? one : []))
     return new Map([...results].map(([file, result]) => [file, { ...result, kept: keptIn(file) }]))
   }
@@ -54,28 +56,29 @@ function obstacleOf(
   )
   if (refused[0] !== undefined) return refused[0].text
   const expanding = after.find(({ bytes }) => bytes.includes(`$(${name})`))
-  if (expanding !== undefined) return `another variable in ${expanding.shown} is made from it`
+  if (expanding !== undefined) return `another variable in ${expanding.shown} refers to this one`
   for (const { holder, name: key } of parts) {
     const user = holder === undefined ? undefined : after.find((file) => usesKey(file, holder, key))
-    if (user !== undefined) return `something else in ${user.shown} needs the key ${key} of ${holder}`
+    if (user !== undefined) return `another setting in ${user.shown} needs the key ${key} of ${holder}`
   }
   return undefined
 }
 
-function editFile(file: TextFile, going: readonly ValuesTarget[], mode: TextMode): TextRemovals {
-  const targets = going.flatMap(({ parts, path }) =>
+function editFile(file: TextFile, toRemove: readonly ValuesTarget[], mode: TextMode): TextRemovals {
+  const targets = toRemove.flatMap(({ parts, path }) =>
     parts.flatMap((part): PlacedTarget[] => (part.file === file.path ? [{ ...part, path }] : [])),
   )
   const { text, headers } = unfolded(decodeText(file).text, targets)
   const result = editCompose(text, targets, mode, !/\.json$/i.test(file.path))
   const lineOf = lineCounter(text)
-  // A string that loses all its entries is empty, and needs no `{}` or `[]`.
+  // A block string that loses all its entries is simply empty, so drop the edit that would write `{}` or `[]`.
   return { ...result, edits: result.edits.filter(({ start, end }) => start < end || !headers.has(lineOf(start))) }
 }
 
 /**
- * Makes the YAML inside the strings that have a target part of the document, and keeps every offset: the `|` becomes a
- * space, and templates become letters or a comment. Returns the lines of those `|`.
+ * Rewrites each block string that contains a target so that its embedded YAML parses as part of the document. Offsets
+ * are preserved: the `|` is replaced with a space, and templates with letters or a comment. Returns the new text and
+ * the line numbers of the replaced `|` headers.
  */
 function unfolded(text: string, targets: readonly PlacedTarget[]): { text: string; headers: Set<number> } {
   const lineOf = lineCounter(text)

@@ -1,14 +1,17 @@
-/** What DAG code does with connections, variables and secrets, as plain data. It holds names and places, never values. */
+/**
+ * Plain data that describes how DAG code uses connections, variables and secrets. It contains names and locations,
+ * never values.
+ */
 import type { FilePlace } from '../../base/findings/index.ts'
 
 export interface CodeFile {
-  /** Relative to the project, with `/`. */
+  /** The path relative to the project, with `/` separators. */
   readonly path: string
-  /** It is not kept, so it may be a getter that reads the file. */
+  /** The file's content. It is not retained after use, so it may be a getter that reads the file. */
   readonly text: string
 }
 
-/** Offsets in the text of a file. */
+/** A range of offsets in a file. */
 export interface TextSpan {
   readonly file: string
   readonly start: number
@@ -16,56 +19,62 @@ export interface TextSpan {
 }
 
 export interface Step extends FilePlace {
-  /** Whether it runs each time that Airflow loads a DAG file. */
+  /** Whether the code runs every time Airflow parses a DAG file. */
   readonly atParseTime: boolean
 }
 
-/** One place that needs a connection, a variable or a name of the environment. */
+/** A location in the code that uses a connection, a variable or an environment variable. */
 export interface Use extends Step {
   readonly kind: 'connection' | 'variable' | 'environment'
-  /** What is only known at run time is `*`, as in `*_key`. */
+  /** The id, with `*` for any part that is only known at run time, as in `*_key`. */
   readonly id: string
-  /** `read` asks for the value here; `named` hands the id to an operator or hook; `template` is Jinja. */
+  /**
+   * `read` fetches the value directly, `named` passes the id to an operator or hook, and `template` is a Jinja
+   * reference.
+   */
   readonly how: 'read' | 'named' | 'template' | 'written'
-  /** The function, operator or hook. */
+  /** The name of the function, operator or hook that uses the id. */
   readonly by: string
   readonly hasDefault: boolean
-  /** The name or keyword that takes the value. */
+  /** The Python variable or keyword argument that receives the value. */
   readonly into?: string | undefined
-  /** The keys that the code takes from a variable of JSON. */
+  /** The keys that the code reads from a JSON variable. */
   readonly keys?: readonly string[] | undefined
-  /** The read happens inside `by`, a function of the project that gets the id here. `how` is then `named`. */
+  /** Set if the id is passed here to `by`, a project function that performs the read. `how` is then `named`. */
   readonly isWrapped?: boolean | undefined
-  /** The id is computed in a function with parameters, so its callers may know it. */
+  /** Set if the id is computed in a function with parameters, so the actual id may be known at its call sites. */
   readonly isOpen?: boolean | undefined
-  /** The place is in a script that creates connections or variables. Airflow does not load such a file. */
+  /** Set if the use is in a script that creates connections or variables. Airflow does not load such scripts. */
   readonly isInScript?: boolean | undefined
-  /** For a write: the string literal that gives the password, the URI or the value of a secret variable. */
+  /** For a write, the location of the string literal that contains the password, URI or secret variable's value. */
   readonly literal?: TextSpan | undefined
-  /** The DAGs of this file, or else of the files that import it. */
+  /** The ids of the DAGs defined in this file or, if there are none, in the files that import it. */
   readonly dags: readonly string[]
 }
 
-/** A secret that reaches a place where it is kept in clear. */
+/** A location where a secret ends up stored in plaintext. */
 export interface Leak extends Step {
   readonly to: 'templated-argument' | 'xcom' | 'log' | 'environment'
-  /** For people: `the variable kiln_token`. */
+  /** A description of the secret, such as `the variable kiln_token`. */
   readonly secret: string
-  /** The argument, function or name of the environment. */
+  /** The argument, function or environment variable through which the secret leaks. */
   readonly through: string
 }
 
-/** A client of a secret store that the project drives itself. */
+/** A location where the project calls a secret store's client directly. */
 export interface OwnClient extends Step {
   readonly store: string
 }
 
 export interface DagFacts {
-  /** The paths of DAG files, plugins and the modules that they import. The lists below are about these and templates, and `uses` also about scripts. */
+  /**
+   * The paths of DAG files, plugins and the modules that they import. The other lists cover these files and templates,
+   * and `uses` also covers scripts.
+   */
   readonly files: readonly string[]
   readonly uses: readonly Use[]
   readonly leaks: readonly Leak[]
   readonly clients: readonly OwnClient[]
-  /** The first syntax error of each file that has one. The rest of such a file is read as far as possible. */
+  /** The first syntax error in each invalid file. The rest of such a file is still analyzed as far as possible. */
   readonly unparsed: readonly FilePlace[]
 }

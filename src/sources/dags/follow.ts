@@ -1,21 +1,22 @@
 /**
- * Follows an expression to what it stands for: through names, imports inside the project, dicts, attributes and the
- * results of the project's functions. A name means its latest assignment. What cannot be followed stays as it is.
+ * Resolves Python expressions through names, imports within the project, dicts, attributes and the return values of
+ * project functions. A name resolves to its latest assignment. An expression that cannot be resolved is returned
+ * unchanged.
  */
 import { type Call, type Expression, type Scope, UNKNOWN } from './scopes.ts'
 
-/** An expression with the scope that gives its names their meaning. */
+/** An expression and the scope in which its names are resolved. */
 export interface Value {
   readonly it: Expression
   readonly scope: Scope
-  /** The call through which a function was entered, which gives its parameters their values. */
+  /** The call that entered the current function, used to resolve its parameters. */
   readonly entered?: { readonly callee: Scope; readonly call: Call; readonly from: Value } | undefined
 }
 
-/** The top scope of a module of the project, as the file `from` names it. */
+/** Returns the top-level scope of the project module that the file `from` imports as `module`. */
 export type Importer = (module: string, from: string) => Scope | undefined
 
-/** Code may refer to itself in circles, so each question gets this many steps. */
+/** The maximum number of steps per query, which guards against circular references. */
 const MAX_STEPS = 300
 const MAX_TEXTS = 50
 
@@ -40,7 +41,7 @@ export class Follower {
     this.imported = imported
   }
 
-  /** Runs one step of a question, unless the question has used up its steps. */
+  /** Runs one step of a query, or returns `otherwise` if the query has exceeded `MAX_STEPS`. */
   #step<T>(otherwise: T, work: () => T): T {
     if (this.#depth === 0) this.#steps = 0
     this.#steps += 1
@@ -59,7 +60,10 @@ export class Follower {
     })
   }
 
-  /** The dotted name behind aliases: `os.environ.get`, `PostgresHook().get_uri`. An unknown part is `?`. */
+  /**
+   * Returns a value's dotted name with aliases resolved, such as `os.environ.get` or `PostgresHook().get_uri`. Unknown
+   * parts become `?`.
+   */
   nameOf(value: Value): string {
     return this.#step('?', () => {
       const found = this.follow(value)
@@ -75,7 +79,7 @@ export class Follower {
     })
   }
 
-  /** The texts that a value may be, with `*` for what is only known at run time. */
+  /** Returns the strings that a value may evaluate to, with `*` for parts that are only known at run time. */
   textsOf(value: Value): string[] {
     return this.#step(['*'], () => {
       const found = this.follow(value)
@@ -101,7 +105,10 @@ export class Follower {
     return it?.is === 'definition' ? it.scope : undefined
   }
 
-  /** The function of the project whose body runs when this is called. Calling a task only adds it to its DAG. */
+  /**
+   * Returns the project function that runs when `value` is called. Returns undefined for a task, because calling a task
+   * only adds it to its DAG.
+   */
   calleeOf(value: Value): Scope | undefined {
     const scope = this.definitionOf(value)
     if (scope?.kind === 'class') return this.definitionOf(this.member(scope, '__init__'))
@@ -109,7 +116,7 @@ export class Follower {
   }
 
   decoratorsOf({ decorators, parent: scope }: Scope): string[] {
-    // What a decorator of the project returns does not matter here: its name does.
+    // Resolve the decorator itself rather than its call, because only its name matters here.
     return scope ? decorators.map((it) => this.nameOf({ it: it.is === 'call' ? it.of : it, scope })) : []
   }
 
@@ -117,7 +124,7 @@ export class Follower {
     return this.decoratorsOf(scope).some((name) => /(?:task|sensor|\btask\.\w+|\b(?:setup|teardown|asset))$/.test(name))
   }
 
-  /** What a class or one of its bases has under this name. */
+  /** Looks up a member in a class or its base classes. */
   member(owner: Scope, name: string): Value | undefined {
     const method = owner.bindings.get(`self.${name}`)?.at(-1)?.value
     if (method?.is === 'definition') return bound(method.scope, `self.${name}`)
@@ -180,7 +187,7 @@ export class Follower {
     for (let scope: Scope | undefined = own; scope !== undefined; scope = scope.parent) {
       if (scope.kind === 'class' && scope !== own) continue
       const all = scope.bindings.get(name)
-      // A comprehension uses its name before it binds it.
+      // A comprehension's loop variable appears in the source before the `for` clause that binds it.
       const binding =
         scope === own
           ? (all?.findLast((one) => one.at <= at) ?? all?.find(({ value }) => value.is === 'element'))
@@ -191,7 +198,10 @@ export class Follower {
     return undefined
   }
 
-  /** `asking` is the import that asks: `from . import x` in a package means its module, and not itself. */
+  /**
+   * Looks up a name that a module exports. `asking` is the import being resolved. It is excluded so that `from . import
+   * x` in a package refers to the submodule and not to the import itself.
+   */
   #exported(top: Scope | undefined, name: string, asking?: Expression): Value | undefined {
     const found = top && (bound(top, name) ?? this.#starred(top, name))
     return found?.it === asking ? undefined : found

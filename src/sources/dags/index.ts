@@ -1,4 +1,4 @@
-/** Reads DAG code without running it: Python, Jinja and DAGs written in YAML. */
+/** Statically analyzes DAG code: Python, Jinja and DAGs written in YAML. */
 export type { CodeFile, DagFacts, Use } from './facts.ts'
 export { pythonParser } from './parser.ts'
 export { connectionTypeOf, fallsBackOnMachine, namesSecret, objectOfName } from './names.ts'

@@ -1,4 +1,4 @@
-/** What the names in DAG code say about their values. */
+/** Heuristics that infer what a value is from its name in DAG code. */
 import { isSecretName } from '../../airflow/detect/index.ts'
 
 const SECRET_WORD =
@@ -6,7 +6,10 @@ const SECRET_WORD =
 const ONLY_ABOUT =
   /(?:next|page|continuation|sync|request|idempotency)_token|_(?:usage|limit|var|env|location|project|channel|bucket)$/
 
-/** Stricter than `isSecretName`, which has a value to look at as well: `sheet_key` and `next_token` are no secrets. */
+/**
+ * Checks whether a name suggests a secret. This is stricter than `isSecretName` because there is no value to check:
+ * `sheet_key` and `next_token` do not count.
+ */
 export function namesSecret(name: string): boolean {
   const words = name
     .replaceAll(/([a-z\d])([A-Z])/g, '$1_$2')
@@ -16,17 +19,19 @@ export function namesSecret(name: string): boolean {
   return SECRET_WORD.test(words) && !ONLY_ABOUT.test(words) && isSecretName(name)
 }
 
-/** Whether an argument or key of this name takes the id of a connection. */
+/** Checks whether an argument or key with this name expects a connection id. */
 export function takesConnection(name: string): boolean {
   return /(?:^|_)conn_id$|_conn_name$|^(?:kafka_config_id|connection_id)$/.test(name)
 }
 
-/** Addresses, templates and sentences are no ids, and may hold a secret. */
+/**
+ * Checks whether a string looks like an id. URLs, templates and sentences are rejected, and they may contain a secret.
+ */
 export function isId(text: string): boolean {
   return /^[\p{L}\p{N}_.*/-]{1,250}$/u.test(text)
 }
 
-/** The connection or variable that a name of the environment stands for. */
+/** Returns the connection or variable that an `AIRFLOW_CONN_*` or `AIRFLOW_VAR_*` environment variable defines. */
 export function objectOfName(
   name: string,
 ): { readonly kind: 'connection' | 'variable'; readonly id: string } | undefined {
@@ -34,7 +39,7 @@ export function objectOfName(
   return kind === undefined ? undefined : { kind: kind === 'CONN' ? 'connection' : 'variable', id: id.toLowerCase() }
 }
 
-/** Without these connections their hooks use the identity of the machine. */
+/** Checks whether hooks fall back to the machine's identity when this connection does not exist. */
 export function fallsBackOnMachine(id: string): boolean {
   return id === 'aws_default' || id === 'google_cloud_default' || id === 'kubernetes_default'
 }
@@ -45,7 +50,10 @@ const TYPES: readonly (readonly [RegExp, string])[] = [
   [/^SimpleHttp/, 'http'],
 ]
 
-/** The `conn_type` that a common hook or operator expects. One that transfers has two, and gives none. */
+/**
+ * Returns the `conn_type` that a common hook or operator expects. Returns undefined for transfer operators, which use
+ * two types.
+ */
 export function connectionTypeOf(className: string): string | undefined {
   if (/To[A-Z]/.test(className)) return undefined
   const plain = /^(?:Postgres|MySql|MsSql|Oracle|Sqlite|Snowflake|Databricks|Http|SSH|SFTP|FTP|Redis|Mongo|Wasb|Smtp)/

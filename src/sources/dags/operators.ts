@@ -1,20 +1,21 @@
 /**
- * The arguments that Airflow's operators render as templates, and therefore store with the DAG. Doctor looks for secrets
- * in all of them. Edits write only into `fields`, which test/airflow/code-edits.test.ts compares with both lines of Airflow.
+ * The operator arguments that Airflow renders as templates, and therefore stores with the DAG. `plenum doctor` checks
+ * all of them for secrets. Code edits only write to those in `fields`, which test/airflow/code-edits.test.ts checks
+ * against Airflow 2 and 3.
  */
 
 /**
- * `text`: only text makes sense here. `texts`: a list or dict of such. `script`: text, which is often a template or a
- * file's name. `any`: any value.
+ * The type that an argument accepts. `text`: only a string. `texts`: a list or dict of strings. `script`: a string that
+ * is often a template or a file name. `any`: any value.
  */
 type Takes = 'text' | 'texts' | 'script' | 'any'
 
 export interface Operator {
-  /** Old providers render these too, and the operator does not look at them before. */
+  /** Arguments that even old providers render as templates, and that the operator does not inspect before rendering. */
   readonly fields?: Readonly<Record<string, Takes>>
-  /** A current provider renders these too, and an older one may not. */
+  /** Arguments that current providers render as templates but older ones may not. */
   readonly others?: readonly string[]
-  /** `template_ext`: a text that ends so is taken for the name of a template file. */
+  /** The operator's `template_ext`: a string with one of these endings is treated as the name of a template file. */
   readonly endings?: readonly string[]
 }
 

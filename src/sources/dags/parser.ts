@@ -1,6 +1,7 @@
 /**
- * Python's syntax trees, by tree-sitter as WebAssembly: no Python is needed, and nothing of the code runs. Offsets count
- * UTF-16 units, as strings do. A tree lives outside the heap of JavaScript, so it is only lent to a function.
+ * Parses Python with tree-sitter compiled to WebAssembly, so Python does not need to be installed and no code is
+ * executed. Offsets are in UTF-16 code units, as in JavaScript strings. Trees are allocated outside the JavaScript
+ * heap, so each one is passed to a callback and then freed.
  */
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -9,7 +10,10 @@ import type { Node } from 'web-tree-sitter'
 
 export type { Node }
 
-/** No node may outlive `read`. A text with a syntax error has a tree too: see `root.hasError`. */
+/**
+ * Parses `text` and passes the root node to `read`. Nodes must not be used after `read` returns. Code with syntax
+ * errors still produces a tree, so check `root.hasError`.
+ */
 export type ParsePython = <T>(text: string, read: (root: Node) => T) => T
 
 let loaded: Promise<ParsePython> | undefined
@@ -25,7 +29,7 @@ async function load(): Promise<ParsePython> {
   const parser = new Parser().setLanguage(await Language.load(grammarFile()))
   return (text, read) => {
     const tree = parser.parse(text)
-    if (tree === null) throw new Error('the parser has no grammar')
+    if (tree === null) throw new Error('the Python parser has no grammar loaded')
     try {
       return read(tree.rootNode)
     } finally {
@@ -34,7 +38,10 @@ async function load(): Promise<ParsePython> {
   }
 }
 
-/** The build puts the grammar beside this module. The sources take it from its package, which users do not install. */
+/**
+ * Returns the path of the Python grammar. The build copies it next to this module. When running from source, it comes
+ * from the tree-sitter-python package, which users do not install.
+ */
 function grammarFile(): string {
   const beside = join(import.meta.dirname, 'tree-sitter-python.wasm')
   if (existsSync(beside)) return beside

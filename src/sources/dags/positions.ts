@@ -1,4 +1,4 @@
-/** Turns offsets in a file into lines and columns. */
+/** Converts offsets in a file to line and column numbers. */
 import { LineCounter } from 'yaml'
 import type { FilePlace } from '../../base/findings/index.ts'
 

@@ -1,6 +1,6 @@
 /**
- * Gathers the facts of one Python file, each with the scope that it stands in, and which scopes each scope sets off.
- * Whether a scope runs at parse time or as a task is only known when all files are read.
+ * Collects the facts in one Python file, each with its enclosing scope, and records which scopes call or import which
+ * others. Whether a scope runs at parse time or in a task is determined later, once all files have been read.
  */
 import type { Leak, OwnClient, Use } from './facts.ts'
 import { argument, beside, type Follower, type Value } from './follow.ts'
@@ -21,9 +21,9 @@ export interface PythonFacts {
   readonly uses: InScope<Use>[]
   readonly leaks: InScope<Leak>[]
   readonly clients: InScope<OwnClient>[]
-  /** By the key of a scope: the scopes that run when it does. */
+  /** Maps each scope's key to the keys of the scopes that it causes to run. */
   readonly runs: Map<string, string[]>
-  /** The scopes whose result Airflow stores. */
+  /** The keys of the scopes whose return value Airflow stores in XCom. */
   readonly tasks: string[]
   readonly dags: string[]
 }
@@ -45,7 +45,7 @@ class Gatherer {
   readonly #code: Follower
   readonly #here: Value
   readonly #facts: PythonFacts
-  /** By the read of a variable: the keys that are taken from it, anywhere in the file. */
+  /** Maps each variable read to the keys that are accessed on its result anywhere in the file. */
   readonly #keys: Map<Expression, string[]>
   readonly #place: (at: number) => FilePlace & { readonly scope: string }
 
@@ -140,7 +140,7 @@ class Gatherer {
     const dag = scope.decorators[decorators.indexOf('dag')]
     if (dag !== undefined)
       this.#dag((dag.is === 'call' && argument(dag, 0, 'dag_id')) || { is: 'text', text: scope.name })
-    // `@task.bash` returns its command, which goes to no XCom.
+    // A `@task.bash` function returns the command to run, which is not stored in XCom.
     if (this.#code.isTask(scope) && !decorators.includes('bash')) this.#facts.tasks.push(scope.key)
     this.#defaults(scope.parameters, parent, parent.kind === 'class' ? parent.name : scope.name)
     for (const one of scope.returns) this.#leak('xcom', one)

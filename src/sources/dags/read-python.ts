@@ -1,4 +1,7 @@
-/** Parses Python files and keeps their facts alone. In a large project a second thread takes half of them. */
+/**
+ * Parses Python files and retains only the extracted facts. In a large project, a second thread parses half of the
+ * files.
+ */
 import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
@@ -13,9 +16,12 @@ import { moduleFinder, type Survey } from './survey.ts'
 import { firstError, syntaxOf } from './syntax.ts'
 import type { FilePlace } from '../../base/findings/index.ts'
 
-/** Up to this many files all are parsed, so that each syntax error is told, and a thread is not worth its start. */
+/**
+ * In a project with at most this many files, every file is parsed so that all syntax errors are reported, and a second
+ * thread is not worth its startup cost.
+ */
 const FEW_FILES = 500
-/** The characters of imported modules whose scopes are kept. */
+/** The size limit of the cache of parsed imported modules, in source characters. */
 const MAX_KEPT = 16_000_000
 
 export interface Share {
@@ -31,7 +37,7 @@ export async function readPython(
 ): Promise<Map<string, ReadFile>> {
   const wanted = [...scripts, ...code].filter((path) => code.size <= FEW_FILES || telling.has(path))
   const imported = new Set(importers.keys())
-  // A thread cannot load the sources, only the build.
+  // A worker thread can only load the built JavaScript, not the TypeScript sources.
   if (wanted.length <= FEW_FILES || availableParallelism() < 2 || import.meta.url.endsWith('.ts'))
     return readShare({ files, wanted, imported, airflowModules })
   const half = new Set(wanted.splice(Math.ceil(wanted.length / 2)))
@@ -87,7 +93,7 @@ export async function readShare({ files, wanted, imported, airflowModules }: Sha
     const module = imported.has(path) ? kept.memo(path) : parsed(path)
     const placeOf = placesIn(path, module.text)
     const error = module.errorAt === undefined ? undefined : placeOf(module.errorAt)
-    // A slice of a string keeps the whole file alive. Its copy does not.
+    // Clone the facts, because a string slice would keep the whole file's text in memory.
     read.set(path, structuredClone({ ...pythonFacts(code, module, placeOf), top: module.top.key, error }))
   }
   return read

@@ -1,4 +1,4 @@
-/** The second thread of `read-python.ts`. */
+/** The entry point of the worker thread that `read-python.ts` starts. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { readShare, type Share } from './read-python.ts'
 

@@ -1,6 +1,6 @@
 /**
- * Reads the DAG code of a project into facts, one file after the other. Parse time is whatever can be reached, by calls
- * and imports, from the top of a file that Airflow loads.
+ * Extracts facts from a project's DAG code, file by file. Code counts as running at parse time if it is reachable,
+ * through calls and imports, from the top level of a file that Airflow loads.
  */
 import type { CodeFile, DagFacts, Use } from './facts.ts'
 import { placesIn } from './positions.ts'

@@ -1,4 +1,6 @@
-/** Recognises the calls and subscripts that need a connection, a variable, the environment or another secret store. */
+/**
+ * Recognises the calls and subscripts that access a connection, a variable, the environment or another secret store.
+ */
 import type { TextSpan, Use } from './facts.ts'
 import { argument, beside, type Follower, type Value } from './follow.ts'
 import { connectionTypeOf, isId, namesSecret, takesConnection } from './names.ts'
@@ -14,7 +16,7 @@ const LOOKUP =
 const OPENS =
   /Hook\(\)\.(?:get_(?:uri|conn|records|first|credentials|pandas_df|df|session|client|sqlalchemy_engine|cursor)|run|list_keys|read_key)$/
 
-/** The last names of a dotted name. */
+/** Returns the last `count` components of a dotted name. */
 export function lastOf(name: string, count: 1 | 2 = 1): string {
   const dot = name.lastIndexOf('.')
   return name.slice((count === 1 ? dot : name.lastIndexOf('.', dot - 1)) + 1).replaceAll('()', '')
@@ -24,7 +26,10 @@ function idsOf(code: Follower, value: Value): string[] {
   return [...new Set(code.textsOf(value).map((text) => (isId(text) ? text : '*')))]
 }
 
-/** What a step reads or writes itself. `name` is that of what it calls or indexes. */
+/**
+ * Returns the values that a call or subscript reads or writes directly. `name` is the dotted name of the expression
+ * being called or indexed.
+ */
 export function accessesOf(code: Follower, here: Value, step: Call | Item, name: string): Reference[] {
   const found = (kind: Use['kind'], how: Use['how'], key?: Expression, hasDefault = false): Reference[] =>
     idsOf(code, beside(here, key)).map((id) => ({ kind, id, how, by: lastOf(name, 2), hasDefault }))
@@ -65,7 +70,10 @@ export function accessesOf(code: Follower, here: Value, step: Call | Item, name:
     : named.map((one) => ({ ...one, how: 'read', by: lastOf(name, 2) }))
 }
 
-/** The string that a value is, or that it falls back on: `"x"`, `os.getenv("A", "x")`, `a or "x"`. */
+/**
+ * Returns the location of the string literal that a value is or falls back to, as in `"x"`, `os.getenv("A", "x")` and
+ * `a or "x"`.
+ */
 function literalOf(code: Follower, value: Value, depth = 0): TextSpan | undefined {
   const found = code.follow(value)
   const { it, scope } = found
@@ -81,7 +89,7 @@ function passwordIn(code: Follower, here: Value, pairs: readonly Pair[]): TextSp
   return pair && literalOf(code, beside(here, pair.value))
 }
 
-/** The connection that these arguments or entries of a dict define. */
+/** Returns the connection that these keyword arguments or dict entries define. */
 export function createdBy(code: Follower, here: Value, pairs: readonly Pair[], by: string): Reference[] {
   return namedIn(code, here, pairs, by).map((one) => ({
     ...one,
@@ -95,7 +103,7 @@ function inheritsFromHook(code: Follower, value: Value): boolean {
   return it.is === 'instance' && it.scope.bases.some((base) => code.nameOf({ it: base, scope }).endsWith('Hook'))
 }
 
-/** The connections that arguments, entries of dicts or defaults name. */
+/** Returns the connections that keyword arguments, dict entries or parameter defaults refer to by id. */
 export function namedIn(code: Follower, here: Value, pairs: readonly Pair[], by: string): Reference[] {
   return pairs
     .filter(({ name }) => takesConnection(name))
@@ -103,12 +111,12 @@ export function namedIn(code: Follower, here: Value, pairs: readonly Pair[], by:
     .flatMap((id) => (id === '*' ? [] : { kind: 'connection', id, how: 'named', by, hasDefault: false }))
 }
 
-/** The connections that a call hands to an operator, a hook or any other function. */
+/** Returns the connections that a call passes to an operator, a hook or any other function. */
 export function namedBy(code: Follower, here: Value, call: Call, name: string): Reference[] {
   const by = lastOf(name.replace(/\.(?:partial|expand)\b/g, ''))
   const named = (value: Expression) => namedIn(code, here, [{ name: 'conn_id', value, at: call.at }], by)
   if (by === 'Connection') return createdBy(code, here, call.pairs, by)
-  // Airbyte and BigQuery have connections of their own.
+  // For Airbyte and BigQuery, `connection_id` refers to the service's own connections, not Airflow's.
   const pairs = call.pairs.filter((pair) => pair.name !== 'connection_id' || !/^(?:Airbyte|BigQuery)/.test(by))
   if (pairs.some((pair) => takesConnection(pair.name))) return namedIn(code, here, pairs, by)
   const [first] = call.values
@@ -128,7 +136,7 @@ export function namedBy(code: Follower, here: Value, call: Call, name: string): 
   if (isHook && given !== undefined) return named(given)
   const type = connectionTypeOf(by)
   if (type === undefined || call.pairs.some((pair) => pair.name === '**')) return []
-  // An operator may get another id from `default_args`.
+  // Assume the default connection, although an operator may receive a different id through `default_args`.
   const text = `${type.replace('_platform', '')}_default`
   return named({ is: 'text', text }).map((one) => ({ ...one, hasDefault: !isHook || type === 'ssh' }))
 }
@@ -141,7 +149,7 @@ const CLIENTS: readonly (readonly [RegExp, string])[] = [
   [/^consul\.Consul$/, 'Consul'],
 ]
 
-/** The secret store for which this call makes a client, or at which it logs in. */
+/** Returns the name of the secret store that this call creates a client for or logs in to. */
 export function storeOf(code: Follower, here: Value, call: Call, name: string): string | undefined {
   const first = (): string => code.textsOf(beside(here, argument(call, 0, 'service_name', 'url'))).join(' ')
   if (name.endsWith('.client') && first() === 'secretsmanager') return 'AWS Secrets Manager'

@@ -1,16 +1,16 @@
 /**
- * Reduces a Python file to what matters for following a value: its scopes, the names that each binds, and the calls
- * that each makes when it runs. Defaults and decorators belong to the scope around their function, as they do in Python.
+ * Reduces a Python file to the information needed to resolve values: its scopes, the names that each scope binds, and
+ * the calls that it makes. As in Python, parameter defaults and decorators belong to the enclosing scope.
  */
 import { part, type Syntax } from './syntax.ts'
 import { append } from '../../base/collections/groups.ts'
 
-/** `at` is an offset in the file. */
+/** A simplified Python expression. `at` is an offset in the file. */
 export type Expression =
   | { readonly is: 'text'; readonly text: string; readonly at?: number }
   | { readonly is: 'name'; readonly name: string; readonly at: number }
   | { readonly is: 'attribute'; readonly of: Expression; readonly name: string }
-  /** A text that is put together, a list, or one of several values. */
+  /** A concatenated string (`joined`), a list, or one of several alternative values (`either`). */
   | { readonly is: 'joined' | 'list' | 'either'; readonly parts: readonly Expression[] }
   | { readonly is: 'import'; readonly module: string; readonly name?: string }
   | { readonly is: 'definition' | 'instance'; readonly scope: Scope }
@@ -22,7 +22,7 @@ export type Expression =
   | Item
 
 export interface Pair {
-  /** `**` for a mapping that is spread. */
+  /** The key or argument name, or `**` for an unpacked mapping. */
   readonly name: string
   readonly value: Expression
   readonly at: number
@@ -51,16 +51,19 @@ export class Scope {
   readonly file: string
   readonly name: string
   readonly parent: Scope | undefined
-  /** The same each time that the file is read. */
+  /** Identifies the scope. Stays the same if the file is parsed again. */
   readonly key: string
-  /** Each holds from its `at` on. A class also has what its methods assign to `self`. */
+  /**
+   * The bindings of each name. Each binding applies from its `at` offset onwards. A class also includes the attributes
+   * that its methods assign to `self`.
+   */
   readonly bindings: Map<string, Pair[]> = new Map()
   readonly steps: (Call | Item)[] = []
-  /** The entries of each dict. */
+  /** The entries of each dict literal in the scope. */
   readonly dicts: (readonly Pair[])[] = []
   readonly returns: Pair[] = []
   readonly imports: { readonly module: string; readonly name?: string }[] = []
-  /** With their defaults. */
+  /** The function's parameters, each with its default value. */
   readonly parameters: Pair[] = []
   decorators: readonly Expression[] = []
   bases: readonly Expression[] = []
@@ -81,7 +84,7 @@ export class Scope {
 export interface Module {
   readonly top: Scope
   readonly scopes: readonly Scope[]
-  /** The source of each string that may hold Jinja, without docstrings. */
+  /** The source of each string that may contain Jinja, excluding docstrings. */
   readonly templates: readonly { readonly text: string; readonly at: number }[]
 }
 
@@ -103,7 +106,7 @@ class ScopeReader {
     this.#text = text
   }
 
-  /** `into` is the name that takes the value. */
+  /** Converts a syntax node to an expression. `into` is the name that the value is assigned to. */
   read(node: Syntax | undefined, scope: Scope, into?: string): Expression {
     if (node === undefined) return UNKNOWN
     const { children, start: at } = node
@@ -256,7 +259,7 @@ class ScopeReader {
       for (const [index, child] of children.entries())
         this.#assign(child, (value.is === 'list' && value.parts[index]) || UNKNOWN, scope, at)
     } else if (this.#source(children[0]) === 'self' && scope.parent?.kind === 'class') {
-      // The value is to be read in the method, so the class only points there.
+      // The value must be resolved in the method's scope, so the class binding only points to the method.
       const name = `self.${this.#source(children[1])}`
       scope.bind(name, value, at)
       scope.parent.bind(name, { is: 'definition', scope }, at)

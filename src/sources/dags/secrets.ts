@@ -1,6 +1,6 @@
 /**
- * Says whether a value holds a secret. A secret stays one in a text, a list or a dict, and through calls that only
- * change its form. The result of any other call is none: `len(password)`, `count(password=…)`.
+ * Determines whether a value contains a secret. A secret is tracked through strings, lists, dicts and calls that only
+ * convert it. The result of any other call, such as `len(password)` or `count(password=…)`, is not considered a secret.
  */
 import { beside, type Follower, type Value } from './follow.ts'
 import { isId, namesSecret } from './names.ts'
@@ -14,7 +14,10 @@ const ANSWER =
   /\.(?:get_secret_value|access_secret_version|read_secret_version|read_secret|get_secret)\(\)(?:\.(?:payload|data|value|SecretString))*$/
 const MAX_VALUES = 500
 
-/** Words for the first secret in the value. With `byName`, what was fetched into a name like `access_token` counts too. */
+/**
+ * Returns a description of the first secret in the value. With `byName`, a fetched value that is assigned to a name
+ * like `access_token` also counts.
+ */
 export function secretIn(code: Follower, value: Value, byName = false): string | undefined {
   const waiting = [value]
   for (const [index, one] of waiting.entries()) {
@@ -27,7 +30,7 @@ export function secretIn(code: Follower, value: Value, byName = false): string |
   return undefined
 }
 
-/** Words for the secret that the value is, or else the values that it is made of. */
+/** Returns a description if the value is itself a secret. Otherwise returns the subexpressions to check next. */
 function look(code: Follower, value: Value, byName: boolean): string | readonly Expression[] {
   const { it } = value
   if (it.is === 'joined' || it.is === 'list' || it.is === 'either') return it.parts

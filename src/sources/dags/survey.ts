@@ -1,6 +1,7 @@
 /**
- * Decides, without parsing, which Python files are DAG code and which of them are worth parsing. DAG code is what has a
- * DAG, task, hook or operator, what lies in `dags` or `plugins`, and all that these import.
+ * Decides, without parsing, which Python files are DAG code and which of those are worth parsing. DAG code is any file
+ * that defines a DAG, task, hook or operator, any file under `dags` or `plugins`, and everything that those files
+ * import.
  */
 import { posix } from 'node:path'
 import type { CodeFile } from './facts.ts'
@@ -9,13 +10,13 @@ import { append } from '../../base/collections/groups.ts'
 
 export interface Survey {
   readonly code: ReadonlySet<string>
-  /** Airflow loads these itself. */
+  /** The files that Airflow loads directly. */
   readonly loaded: ReadonlySet<string>
-  /** Programs that create connections or variables. They are no part of `code`. */
+  /** Scripts that create connections or variables. They are not included in `code`. */
   readonly scripts: ReadonlySet<string>
-  /** These have a word that matters, or import a file that has. */
+  /** The files that contain a relevant keyword, or import a file that does. */
   readonly telling: ReadonlySet<string>
-  /** Modules that read variables or connections, wherever they are. */
+  /** The modules that read variables or connections, anywhere in the project. */
   readonly airflowModules: readonly string[]
   readonly importers: ReadonlyMap<string, readonly string[]>
 }
@@ -34,8 +35,9 @@ const TELLING =
 const IMPORT = /^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^()]*\)|(?:\\\r?\n|.)*)/gm
 
 /**
- * Finds the file of a module. Any folder may be on Python's path, so the one nearest to the importing file counts. In a
- * monorepo it may be anywhere, but a name such as `config` says little: there only `airflowModules` are candidates.
+ * Returns a function that resolves a module name to its file. Any folder may be on Python's path, so the match nearest
+ * to the importing file wins. In a monorepo the module may be anywhere, but names such as `config` are ambiguous, so
+ * the project-wide search only considers `airflowModules`.
  */
 export function moduleFinder(
   paths: Iterable<string>,
@@ -69,7 +71,10 @@ export function moduleFinder(
   }
 }
 
-/** The modules that an import may run: the packages on the way, and the name, which may be a module. */
+/**
+ * Returns the modules that an import may execute: each parent package, and the imported name, which may itself be a
+ * module.
+ */
 export function modulesOf(module: string, name?: string): string[] {
   const whole = name === undefined ? module : submodule(module, name)
   const dots = whole.search(/[^.]|$/)
@@ -124,7 +129,7 @@ function roleOf(path: string, text: string): Role | undefined {
   if (TEST.test(path)) return undefined
   const knowsAirflow = KNOWS_AIRFLOW.test(text)
   if (!isInFolder) return knowsAirflow && HAS_PART.test(text) ? 'module' : undefined
-  // A program that a task starts, perhaps in another image.
+  // Skip standalone programs that a task launches, possibly in another image.
   const isProgram =
     text.includes('__main__') || /\/(?:docker|images?|scripts)\//.test(path.slice(path.search(IN_DAG_FOLDER)))
   if (!knowsAirflow && isProgram) return undefined

@@ -1,17 +1,23 @@
-/** Copies a syntax tree out of WebAssembly in one walk. Each question to a node there costs a call across the border. */
+/**
+ * Copies a syntax tree out of WebAssembly in a single pass, because every property access on a tree-sitter node is a
+ * slow call into WebAssembly.
+ */
 import type { Node } from './parser.ts'
 
 export interface Syntax {
   readonly type: string
-  /** What it is to its parent: `right`, `body`. Only asked where its position does not tell. */
+  /**
+   * The node's field name in its parent, such as `right` or `body`. Only set where the node's position does not
+   * identify its role.
+   */
   readonly field: string | null
   readonly start: number
   readonly end: number
-  /** Without comments, keywords and punctuation. */
+  /** The child nodes, excluding comments, keywords and punctuation. */
   readonly children: readonly Syntax[]
 }
 
-/** Python itself refuses more than 200 open brackets. What lies deeper is left out. */
+/** Nodes nested deeper than this are omitted. Python itself rejects more than 200 nested brackets. */
 const DEEPEST = 400
 const NONE: readonly Syntax[] = []
 const LEAVES = new Set(['identifier', 'integer', 'dotted_name', 'relative_import', 'string_content', 'type'])
@@ -50,7 +56,7 @@ export function part(node: Syntax | undefined, field: string): Syntax | undefine
   return node?.children.find((child) => child.field === field)
 }
 
-/** The offset of the first syntax error. */
+/** Returns the offset of the first syntax error, if any. */
 export function firstError(root: Node): number | undefined {
   if (!root.hasError) return undefined
   for (let node = root; ; ) {

@@ -1,16 +1,22 @@
-/** Finds what Jinja and DAGs written in YAML ask for. */
+/** Finds references to connections and variables in Jinja templates and in DAGs written in YAML. */
 import { isScalar, isAlias, isPair, parseAllDocuments, visit } from 'yaml'
 import { isId, takesConnection } from './names.ts'
 import type { Reference } from './references.ts'
 
 export interface Mention extends Reference {
-  /** An offset in the text. */
+  /** The offset of the reference in the text. */
   readonly at: number
 }
 
-/** It never reaches beyond the beginning of the next template, so that braces which are never closed cost nothing. */
+/**
+ * Matches one Jinja tag. A match never extends past the start of the next tag, so unclosed braces do not slow down the
+ * search.
+ */
 const TEMPLATE = /\{[{%](?:(?!\{[{%])[\s\S])*?[%}]\}/g
-/** Inside of a Python or YAML string the quotes may be escaped. */
+/**
+ * Matches a `var` or `conn` reference. The quotes may be escaped, because templates appear inside Python and YAML
+ * strings.
+ */
 const REFERENCE =
   /(?<![\w.])(var\.(?:value|json)|conn)(?:(?:\.get\(|\[)\s*\\?["']+([^"'\\]+)\\?["']+\s*([,~+])?|\.(?!get\()((?:\w|\{\w+\})+))/g
 
@@ -18,7 +24,7 @@ export function* mentionsInJinja(text: string): Generator<Mention> {
   if (!/var\.|conn[.[]/.test(text)) return
   for (const template of text.matchAll(TEMPLATE)) {
     for (const { 1: root, 2: quoted, 3: next, 4: named = '', index } of template[0].matchAll(REFERENCE)) {
-      // Braces are the gaps of an f-string.
+      // Single braces are f-string placeholders, so that part of the id is unknown.
       const id = (quoted ?? named).replaceAll(/\{\w*\}/g, '*') + (next === '~' || next === '+' ? '*' : '')
       const kind = root === 'conn' ? 'connection' : 'variable'
       if (isId(id))
@@ -31,7 +37,10 @@ export function isYamlDag(text: string): boolean {
   return /\b(?:tasks|default_args):/.test(text) && /\b(?:operator|decorator|default_args):/.test(text)
 }
 
-/** What is `read` is read when the file is loaded: dag-factory fills in variables and `$NAME` then. */
+/**
+ * Finds the references and DAG ids in a YAML DAG. References marked `read` are resolved at parse time, when dag-factory
+ * substitutes variables and `$NAME`.
+ */
 export function readYamlDag(text: string): { mentions: Mention[]; dags: string[]; errorAt: number | undefined } {
   const mentions: Mention[] = []
   const dags: string[] = []

@@ -1,9 +1,9 @@
-/** Finds the ids that a function of the project reads or writes because a call passes them to it. */
+/** Finds the ids that a wrapper function in the project reads or writes when they are passed to it as arguments. */
 import type { Follower, Value } from './follow.ts'
 import { accessesOf, type Reference } from './references.ts'
 import { type Call, type Item, type Scope, UNKNOWN } from './scopes.ts'
 
-/** How many wrappers may call each other. */
+/** The maximum depth of nested wrapper calls to follow. */
 const MAX_DEPTH = 3
 
 export function wrappedBy(code: Follower, from: Value, call: Call, callee: Scope): Reference[] {
@@ -27,13 +27,13 @@ function referencesOf(code: Follower, here: Value, step: Call | Item, depth: num
 
 interface OpenStep {
   readonly step: Call | Item
-  /** The ids that it has whoever calls the function. */
+  /** The ids that the step resolves to without a caller's arguments. */
   readonly open: readonly string[]
 }
 
 const openStepsOf = new WeakMap<Scope, (readonly OpenStep[])[]>()
 
-/** The steps of a function whose id it does not know itself. */
+/** Returns the steps in a function whose id cannot be fully resolved without a caller's arguments. */
 function openSteps(code: Follower, scope: Scope, depth: number): readonly OpenStep[] {
   if (scope.parameters.length === 0) return []
   const byDepth = openStepsOf.get(scope) ?? []

@@ -1,13 +1,12 @@
 /**
- * Decides which project an imported object goes to. The first of these that gives an answer counts: the rules of the
- * call, the map file, a project's name in the id, the DAGs that mention the id. Everything else goes to the holding
- * project.
+ * Assigns each imported entry to a project. The first of these that matches wins: a rule on the command line, the map
+ * file, a project name in the id, the DAGs that mention the id. All other entries go to the holding project.
  *
- * Invariant: evidence that points at two projects decides nothing. A wrong project would hand a secret to a wrong
- * reader; what goes to the holding project is reported and can be moved later.
+ * Invariant: evidence that points to two projects is ignored. A wrong assignment would expose a secret to the wrong
+ * client, whereas entries in the holding project are reported and can be moved later.
  *
- * Names count as whole words: `trading` is in `project_trading_api` and `Trading-API`, not in `tradings`. Where one
- * name is part of another (`trading` in `trading-eu`) the longer one is meant.
+ * Project names match as whole words: `trading` matches `project_trading_api` and `Trading-API`, but not `tradings`. If
+ * one name is part of another (`trading` and `trading-eu`), the longer one wins.
  */
 import { isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
 import { ImportError } from './found.ts'
@@ -19,15 +18,15 @@ export interface ProjectRule {
 }
 
 export interface ProjectRules {
-  /** Rules of the call. The first that matches decides. */
+  /** The rules from the command line. The first match wins. */
   readonly rules: readonly ProjectRule[]
-  /** Rules of the map file. One with the exact id decides before patterns, and patterns decide in their order. */
+  /** The rules from the map file. An exact id takes precedence over patterns, which are tried in order. */
   readonly map: readonly ProjectRule[]
-  /** Declared in plenum.yaml. */
+  /** The projects declared in plenum.yaml. */
   readonly projects: readonly string[]
-  /** By id: the only folder of DAGs that mentions it. `mentionsOf` finds them. */
+  /** Maps an id to the DAG folder that mentions it, if exactly one does. Built by `mentionsOf`. */
   readonly mentions: ReadonlyMap<string, string>
-  /** The project for objects for which nothing decides. */
+  /** The fallback project for entries that match nothing. */
   readonly holding: string
 }
 
@@ -35,21 +34,24 @@ export type Assignment = { readonly project: string } & (
   | { readonly because: 'rule' | 'map'; readonly pattern: string }
   | { readonly because: 'name' }
   | { readonly because: 'dags'; readonly folder: string }
-  /** `candidates`: projects whose names are in the id, when there are several. */
+  /** Nothing matched. If the id contains several project names, `candidates` lists them. */
   | { readonly because: 'holding'; readonly candidates: readonly string[] }
 )
 
-/** Whether the user has named this id or a pattern for it. A rule for everything is only a default. */
+/**
+ * Checks whether the user assigned this id explicitly or by a pattern. The catch-all pattern `*` only counts as a
+ * default.
+ */
 export function isExplicitRule(assignment: Assignment): boolean {
   return 'pattern' in assignment && assignment.pattern !== '*'
 }
 
-/** `aliases`: other spellings of the id, which rules may name as well. */
+/** Assigns an id to a project. `aliases` are other spellings of the id that rules may also match. */
 export type Assigner = (id: string, kind: FoundKind, ...aliases: readonly string[]) => Assignment
 
 /**
- * Prepares the rules once, for many ids.
- * @throws {ImportError} 'import-project-name' for a project that no hub can declare.
+ * Compiles the rules into a function that can be called for many ids.
+ * @throws {ImportError} 'import-project-name' if a project name is invalid.
  */
 export function projectAssigner({ rules, map, projects, mentions, holding }: ProjectRules): Assigner {
   for (const { project } of [...rules, ...map]) requireProjectName(project)
@@ -75,12 +77,15 @@ export function projectAssigner({ rules, map, projects, mentions, holding }: Pro
 export function requireProjectName(project: string): void {
   if (isProjectName(project)) return
   const lower = project.toLowerCase()
-  throw new ImportError('import-project-name', `${JSON.stringify(project)} cannot be the name of a project`, {
-    hint: isProjectName(lower) ? `write ${lower}` : PROJECT_NAME_FORM,
+  throw new ImportError('import-project-name', `${JSON.stringify(project)} is not a valid project name`, {
+    hint: isProjectName(lower) ? `use lower case: ${lower}` : PROJECT_NAME_FORM,
   })
 }
 
-/** Ids are looked up, so that a map of thousands of lines costs no more than one of ten. */
+/**
+ * Returns a function that finds the map rule for an id. Exact ids are indexed, so lookups stay fast even with thousands
+ * of rules.
+ */
 function ruleIndex(map: readonly ProjectRule[]): (id: string, kind: FoundKind) => ProjectRule | undefined {
   const patterns = map.filter(({ pattern }) => !isExact(pattern))
   const exact = new Map<string, ProjectRule>()
@@ -98,12 +103,12 @@ interface NamedProject {
   readonly words: string
 }
 
-/** The words of a text in lower case, with `_` on both sides of each: `Trading-EU` gives `_trading_eu_`. */
+/** Lowercases a string and surrounds each word with `_`, so that `Trading-EU` becomes `_trading_eu_`. */
 function wordsOf(text: string): string {
   return `_${text.toLowerCase().replaceAll(/[^\p{L}\p{N}]+/gu, '_')}_`.replaceAll(/_{2,}/g, '_')
 }
 
-/** Finds the projects that a text names. A name that is only part of another name found there does not count. */
+/** Returns the projects whose names appear in `text`, except names that are part of a longer match. */
 function projectsIn(text: string, projects: readonly NamedProject[]): string[] {
   const words = wordsOf(text)
   const found = projects.filter((project) => words.includes(project.words))
@@ -115,8 +120,9 @@ function projectsIn(text: string, projects: readonly NamedProject[]): string[] {
 }
 
 /**
- * The project of a folder of DAGs: the declared one that the folder's name contains, else a new one with the folder's
- * name. Undefined where the name contains several projects, or cannot be a project's name.
+ * Returns the project for a DAG folder: the declared project whose name appears in the folder's name, or else a new
+ * project named after the folder. Returns undefined if several projects match or the folder's name is not a valid
+ * project name.
  */
 function projectOfFolder(folder: string, projects: readonly NamedProject[]): string | undefined {
   const candidates = projectsIn(folder, projects)

@@ -1,8 +1,8 @@
 /**
- * Judges one found object by itself: where it would go in Vault, or why it is left out. `select.ts` then compares the
- * objects that remain with each other.
+ * Evaluates each found entry on its own, to determine where it would be stored in Vault or why it is skipped.
+ * `select.ts` then compares the remaining entries with each other.
  *
- * Invariant: an object that is refused here also gives a finding, so that nobody overlooks it.
+ * Invariant: every rejected entry also produces a finding, so that it cannot be overlooked.
  */
 import {
   checkConnectionId,
@@ -28,22 +28,22 @@ import {
 } from './selection.ts'
 import type { Speller, Spelling } from './spelling.ts'
 
-/** The entry in Vault that a found object becomes, or of which it becomes a field. */
+/** The Vault entry that a found value is imported into, either as the whole entry or as one field. */
 export interface Target extends Pick<ImportedEntry, 'id' | 'project' | 'because' | 'reason'> {
-  /** Notes that say why its id is spelled like this. */
+  /** Notes that explain the spelling of the id. */
   readonly notes: readonly Note[]
 }
 
 export interface Candidate {
   readonly kind: EntryKind
   /**
-   * Where it goes. There are several targets where the id is needed in several spellings: each gets an entry with the
+   * The Vault entries to create. If the id is needed in several spellings, each spelling gets its own entry with the
    * same value.
    */
   readonly targets: readonly [Target, ...Target[]]
-  /** The field's name, where an environment variable becomes one field of the entry. */
+  /** The field name, if an environment variable is imported as one field of the entry. */
   readonly field: string | undefined
-  /** The data of the entry; for a field, `{"value": "<text>"}`. */
+  /** The entry's data. For a single field, `{"value": "<text>"}`. */
   readonly data: Sensitive<JsonObject>
   readonly found: FoundEntry
 }
@@ -60,7 +60,7 @@ export type Judgement =
   | { readonly kind: 'candidate'; readonly candidate: Candidate; readonly findings: readonly Finding[] }
   | Refusal
 
-/** The largest entry, in bytes. Vault's limit is 1 MiB, which includes what Vault adds itself. */
+/** The maximum entry size in bytes. Vault's limit is 1 MiB, including its own overhead. */
 export const MAX_BYTES = 1_000_000
 
 export type NameClassifier = (
@@ -77,8 +77,9 @@ export interface JudgeOptions extends SelectOptions {
 export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
   const spellings = spellingsOf(found, options)
   if (!isAsked([found.id, ...spellings.map(({ id }) => id)], found.kind, options))
-    return leave(found, 'not-asked', 'was not asked for', undefined)
-  // Before the class, because a reference such as `op://…` looks like configuration.
+    return leave(found, 'not-asked', 'excluded by --only or --except', undefined)
+  // Check for placeholders before classifying the name, because a reference such as `op://…` would be classified as
+  // configuration.
   const standIn = found.kind === 'name' && options.names === 'none' ? undefined : standInOf(found)
   if (standIn !== undefined) {
     const { text, hint } = notAValue(standIn)
@@ -95,31 +96,38 @@ export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
     return leave(
       found,
       'declared',
-      'plenum.yaml says where its value comes from',
-      'declare it as external to import it',
+      'plenum.yaml already declares a source for this value',
+      'declare the entry as external to import it',
     )
   }
   const claimed = declared.find(({ isByTeam }) => isByTeam === true)
   const ruled = claimed && options.assign(candidate.targets[0].id, found.kind, found.id)
   if (ruled !== undefined && 'pattern' in ruled && ruled.project !== claimed?.project) {
-    const text = `is assigned to ${ruled.project} (${reasonOf(ruled)}), but the file of ${claimed?.project} declares it`
+    const text = `the entry is assigned to ${ruled.project} (${reasonOf(ruled)}), but is declared in the project file of ${claimed?.project}`
     const rule = `--project ${shellQuote(`${candidate.targets[0].id}=${claimed?.project}`)}`
-    return refuse(found, 'import-other-team', text, `remove that declaration, or give the entry to that team: ${rule}`)
+    return refuse(
+      found,
+      'import-other-team',
+      text,
+      `remove the declaration, or assign the entry to the project that declares it: ${rule}`,
+    )
   }
   const isWanted = declared.length > 0 || options.withDefaults || isNamed(found, options.only)
   if (!isWanted && isUntouchedDefault(found)) {
     return leave(
       found,
       'default',
-      "one of Airflow's own default connections, never edited",
-      '--with-defaults imports it',
+      "one of Airflow's default connections, never edited",
+      'pass --with-defaults to import it',
     )
   }
   if (byteLength(found.data) > MAX_BYTES) return tooLarge(found)
   return placed
 }
 
-/** Whether the user asked for this object. `names`: every name by which `--only` and `--except` may mean it. */
+/**
+ * Checks whether `--only` and `--except` select an entry. `names` lists every name that those options can match it by.
+ */
 export function isAsked(
   names: readonly string[],
   kind: FoundEntry['kind'],
@@ -141,11 +149,16 @@ export function byteLength(data: Sensitive<JsonObject>): number {
 }
 
 export function tooLarge(found: FoundEntry): Refusal {
-  const text = `is larger than ${MAX_BYTES.toLocaleString('en-US')} bytes, which is more than an entry in Vault may have`
-  return refuse(found, 'import-too-large', text, 'keep it in a file or an object store, and the path to it here')
+  const text = `the value exceeds the limit of ${MAX_BYTES.toLocaleString('en-US')} bytes for a Vault entry`
+  return refuse(
+    found,
+    'import-too-large',
+    text,
+    'store the value in a file or an object store, and put only its path in the entry',
+  )
 }
 
-/** Whether `only` has exactly this id, and not just a pattern for it. */
+/** Checks whether `only` lists this exact id, as opposed to a pattern that matches it. */
 function isNamed({ id, kind }: FoundEntry, only: readonly string[]): boolean {
   return only.some((pattern) => isExact(pattern) && splitPattern(pattern).text === id && matches(pattern, id, kind))
 }
@@ -156,14 +169,15 @@ function judgeClass(found: FoundEntry, { names, classes, classify }: JudgeOption
     found.data.map(({ value }) => (typeof value === 'string' ? value : '')),
   )
   const text = `${CLASS_WORDS[kind]} (${because})`
-  if (names === 'none') return leave(found, 'name-class', text, '--names secrets or --names variables imports it')
-  return classes.includes(kind) ? undefined : leave(found, 'name-class', text, `--class ${kind} imports it`)
+  if (names === 'none')
+    return leave(found, 'name-class', text, 'pass --names secrets or --names variables to import it')
+  return classes.includes(kind) ? undefined : leave(found, 'name-class', text, `pass --class ${kind} to import it`)
 }
 
 const CLASS_WORDS = {
   secret: 'looks like a secret',
   configuration: 'looks like configuration',
-  unknown: 'may be a secret or not',
+  unknown: 'may or may not be a secret',
 } as const
 
 function place(found: FoundEntry, spellings: Spellings, options: JudgeOptions): Judgement {
@@ -179,7 +193,10 @@ function place(found: FoundEntry, spellings: Spellings, options: JudgeOptions): 
   }
 }
 
-/** `<project>/<name>`: the source names the project, unless a rule of the call or the map says otherwise. */
+/**
+ * Assigns a service secret with the id `<project>/<name>`. The project comes from the id, unless a command-line rule or
+ * the map file overrides it.
+ */
 function placeSecret(found: FoundEntry, { assign }: JudgeOptions): Judgement {
   const slash = found.id.indexOf('/')
   const own = slash === -1 ? undefined : found.id.slice(0, slash)
@@ -189,14 +206,14 @@ function placeSecret(found: FoundEntry, { assign }: JudgeOptions): Judgement {
   const home =
     own === undefined || isRuled
       ? homeOf(assigned)
-      : ({ project: own, because: 'source', reason: 'the source names it' } as const)
+      : ({ project: own, because: 'source', reason: 'project specified by the source' } as const)
   if (!isProjectName(home.project)) {
-    const text = `${JSON.stringify(home.project)} cannot be the name of a project`
+    const text = `${JSON.stringify(home.project)} is not a valid project name`
     return refuse(
       found,
       'import-project-name',
       text,
-      `--project 'secret:${found.id}=PROJECT' assigns it to another one`,
+      `pass --project 'secret:${found.id}=PROJECT' to assign the secret to another project`,
     )
   }
   const id = `${home.project}/${name}`
@@ -223,13 +240,13 @@ function entryOf(
   const targetOf = ({ id, because }: Spelling): Target => {
     const known = declared.get(`${kind}:${id}`)
     const [asked, alias] = found.kind === 'name' ? [found.id, id] : [id, found.id]
-    // The name of an environment variable has the id in capitals, and so may a rule.
+    // Environment variable names contain the id in upper case, so let rules match that spelling too.
     const aliases = found.environmentName === undefined ? [alias] : [alias, id.toUpperCase()]
     const home =
       known === undefined
         ? homeOf(assign(asked, found.kind, ...aliases))
         : ({ project: known.project, because: 'declared', reason: 'declared in plenum.yaml' } as const)
-    const text = `${name} is imported as ${id === name ? 'it is written' : id}: ${because}`
+    const text = `${name} is imported ${id === name ? 'under the same name' : `as ${id}`}: ${because}`
     return { ...home, id, notes: because === undefined ? [] : [{ kind: 'normalised', text }] }
   }
   return { kind, targets: [targetOf(first), ...others.map(targetOf)], field: undefined, data: found.data, found }
@@ -249,28 +266,28 @@ function reasonOf(assignment: Assignment): string {
     case 'map':
       return `map file: ${assignment.pattern}`
     case 'name':
-      return 'named in it'
+      return 'project name appears in the id'
     case 'dags':
-      return `only DAGs in ${assignment.folder} mention it`
+      return `only mentioned by DAGs in ${assignment.folder}`
     case 'holding':
       return assignment.candidates.length === 0
-        ? 'nothing says where it belongs'
-        : `names ${assignment.candidates.join(' and ')}`
+        ? 'no matching project found'
+        : `id matches several projects: ${assignment.candidates.join(' and ')}`
   }
 }
 
-/** An id that plenum.yaml cannot hold, because JavaScript gives this key of an object a special meaning. */
+/** This id is not allowed in plenum.yaml, because it has a special meaning as a JavaScript object key. */
 const PROTO = '__proto__'
 
 function secretFinding(name: string): IdFinding | undefined {
   if (/^[A-Za-z0-9_.-]{1,200}$/.test(name) && !/^\.{1,2}$/.test(name)) return undefined
-  const text = 'the name of a secret has 1 to 200 letters, digits, "_", "." and "-", and is not . or ..'
-  return { severity: 'error', text, hint: 'rename it in the source, or leave it out with --except' }
+  const text = 'a secret name must be 1 to 200 letters, digits, "_", "." or "-", and cannot be "." or ".."'
+  return { severity: 'error', text, hint: 'rename the secret in the source, or skip it with --except' }
 }
 
 function checked(found: FoundEntry, finding: IdFinding | undefined, candidate: Candidate): Judgement {
   if (candidate.targets[0].id.split('/').includes(PROTO))
-    return refuse(found, 'import-id', `${PROTO} cannot be an id`, 'rename it in the source')
+    return refuse(found, 'import-id', `${PROTO} is not a valid id`, 'rename the entry in the source')
   if (finding?.severity === 'error') return refuse(found, 'import-id', finding.text, finding.hint)
   const findings = finding === undefined ? [] : [findingOf(found, 'warning', 'import-id', finding.text, finding.hint)]
   return { kind: 'candidate', candidate, findings }

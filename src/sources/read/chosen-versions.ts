@@ -1,6 +1,6 @@
 /**
- * Chooses the versions of Airflow and of its HashiCorp provider for a new plenum.yaml, from what the sources say. Where
- * the sources do not settle the version of Airflow, or contradict each other, `doubts` says so. Pure.
+ * Chooses the versions of Airflow and its HashiCorp provider for a new plenum.yaml, based on the versions detected in
+ * the sources. If the Airflow version is uncertain or the sources conflict, a warning is added to `doubts`. Pure.
  */
 import { briefVersion, shippedProvider } from '../../airflow/index.ts'
 import type { DetectedVersion } from './found.ts'
@@ -8,36 +8,36 @@ import type { DetectedVersion } from './found.ts'
 export interface ChosenVersions {
   readonly airflow: string
   readonly provider: string
-  /** The source of each version. Undefined if it is assumed or given. */
+  /** Where each version was detected. Undefined if the version was assumed or specified by the user. */
   readonly sources: Readonly<Record<DetectedVersion['of'], string | undefined>>
-  /** What is uncertain about the two versions, and how to settle it. */
+  /** Warnings about uncertain versions, each with a hint on how to resolve it. */
   readonly doubts: readonly { readonly text: string; readonly hint: string }[]
 }
 
-/** The Airflow that is assumed where no source names one. */
+/** The Airflow version to assume if no source specifies one. */
 const NEWEST = '3.3'
 
 const NAMES = { airflow: 'Airflow', provider: 'provider' } as const
 const HINTS = {
-  airflow: '`airflow version` shows it: give it with --airflow-version, or correct airflow.version in plenum.yaml',
-  provider: '`airflow providers list` shows it: give it with --provider, or correct airflow.provider in plenum.yaml',
+  airflow: 'check with `airflow version`, then pass --airflow-version or correct airflow.version in plenum.yaml',
+  provider: 'check with `airflow providers list`, then pass --provider or correct airflow.provider in plenum.yaml',
 } as const
 
-/** Chooses the versions. `given` are those that the caller names; they win. Then the first source does. */
+/** Chooses the versions. Those in `given` take precedence, followed by the first source that specifies a version. */
 export function chooseVersions(
-  said: readonly DetectedVersion[],
+  detected: readonly DetectedVersion[],
   given: { readonly airflow: string | undefined; readonly provider: string | undefined },
 ): ChosenVersions {
-  const airflow = given.airflow === undefined ? agreed(said, 'airflow') : NOTHING
+  const airflow = given.airflow === undefined ? agreed(detected, 'airflow') : NOTHING
   const version = given.airflow ?? airflow.versions.at(-1) ?? NEWEST
-  const pinned = given.provider === undefined ? agreed(said, 'provider') : NOTHING
+  const pinned = given.provider === undefined ? agreed(detected, 'provider') : NOTHING
   const shipped = pinned.versions.at(-1) ?? shippedProvider(version)
   const chosen = {
     airflow: given.airflow ?? briefVersion(version, 'airflow'),
     provider: given.provider ?? briefVersion(shipped, 'provider'),
   }
-  const unsure = given.airflow === undefined ? whyUnsure(said, airflow) : undefined
-  const guess = { text: `${unsure}; the new plenum.yaml guesses ${chosen.airflow}`, hint: HINTS.airflow }
+  const unsure = given.airflow === undefined ? whyUnsure(detected, airflow) : undefined
+  const guess = { text: `${unsure}, so the new plenum.yaml assumes ${chosen.airflow}`, hint: HINTS.airflow }
   return {
     ...chosen,
     sources: { airflow: airflow.where || undefined, provider: pinned.where || undefined },
@@ -59,36 +59,39 @@ interface Agreed {
 
 const NOTHING: Agreed = { versions: [], where: '', others: [] }
 
-/** Takes what the first source says. Later sources that fit make it more exact: `2.9`, then `2.9.3`, gives `2.9.3`. */
-function agreed(said: readonly DetectedVersion[], of: DetectedVersion['of']): Agreed {
-  const [first, ...rest] = said.filter((one) => one.of === of && one.versions.length > 0)
+/**
+ * Returns the versions from the first source, refined by later compatible sources: `2.9` followed by `2.9.3` gives
+ * `2.9.3`.
+ */
+function agreed(detected: readonly DetectedVersion[], of: DetectedVersion['of']): Agreed {
+  const [first, ...rest] = detected.filter((one) => one.of === of && one.versions.length > 0)
   return first === undefined
     ? NOTHING
     : rest.reduce<Agreed>(
-        (sofar, one) => {
-          const both = sofar.versions.flatMap((a) => one.versions.flatMap((b) => moreExact(a, b, of) ?? []))
-          return both.length === 0 ? { ...sofar, others: [...sofar.others, one] } : { ...sofar, versions: both }
+        (merged, one) => {
+          const both = merged.versions.flatMap((a) => one.versions.flatMap((b) => moreExact(a, b, of) ?? []))
+          return both.length === 0 ? { ...merged, others: [...merged.others, one] } : { ...merged, versions: both }
         },
         { ...first, others: [] },
       )
 }
 
 /**
- * The more exact one of two versions. Undefined where they contradict each other: neither is a release of the other (as
- * `2.9.3` is of `2.9`), and Airflow does not read secrets alike in both.
+ * Returns the more precise of two versions, or undefined if they conflict. Versions are compatible if one is a release
+ * of the other (`2.9.3` and `2.9`), or if Airflow reads secrets the same way in both.
  */
 function moreExact(a: string, b: string, of: DetectedVersion['of']): string | undefined {
   if (a.startsWith(`${b}.`) || briefVersion(a, of) === briefVersion(b, of)) return a
   return b.startsWith(`${a}.`) ? b : undefined
 }
 
-function whyUnsure(said: readonly DetectedVersion[], { versions, where }: Agreed): string | undefined {
+function whyUnsure(detected: readonly DetectedVersion[], { versions, where }: Agreed): string | undefined {
   if (versions.length === 1) return undefined
-  if (versions.length > 1) return `${where} may be of Airflow ${versions.join(', ')}`
-  const silent = said.find((one) => one.of === 'airflow')
+  if (versions.length > 1) return `${where} matches several Airflow versions (${versions.join(', ')})`
+  const silent = detected.find((one) => one.of === 'airflow')
   return silent === undefined
-    ? 'no source shows the version of Airflow'
-    : `${silent.where} does not show its version of Airflow`
+    ? 'cannot detect the Airflow version from any source'
+    : `cannot detect the Airflow version from ${silent.where}`
 }
 
 function contradiction(
@@ -97,7 +100,7 @@ function contradiction(
   chosen: string,
 ): ChosenVersions['doubts'] {
   if (others.length === 0) return []
-  const against = others.map((one) => `${one.where} says ${one.versions.join(' or ')}`)
-  const text = `${where} says ${NAMES[of]} ${versions.join(' or ')}, but ${[...new Set(against)].join(', ')}; the new plenum.yaml has ${chosen}`
+  const against = others.map((one) => `${one.where} indicates ${one.versions.join(' or ')}`)
+  const text = `${where} indicates ${NAMES[of]} ${versions.join(' or ')}, but ${[...new Set(against)].join(', ')} (the new plenum.yaml uses ${chosen})`
   return [{ text, hint: HINTS[of] }]
 }

@@ -1,9 +1,9 @@
 /**
- * Finds objects that cannot be imported together: one id with several values, and ids that plenum.yaml cannot hold side
- * by side.
+ * Finds entries that cannot be imported together: one id with several values, and ids that cannot coexist in
+ * plenum.yaml.
  *
- * Invariant: which of several values is right is never guessed. Either `prefer` says so, or none of them is imported.
- * What is left out goes on working where it is.
+ * Invariant: Plenum never guesses which of several values is correct. Either `prefer` selects one, or none is imported.
+ * Skipped entries keep working from their current source.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { flattenData } from '../../hub/index.ts'
@@ -12,7 +12,7 @@ import type { Origin, SourceKind } from './found.ts'
 import type { Declared, EntryKind } from './selection.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 
-/** What can be compared: a candidate, or an entry put together from several. */
+/** An entry that can be compared: a single candidate, or an entry assembled from several candidates. */
 export interface Comparable {
   readonly kind: EntryKind
   readonly id: string
@@ -28,10 +28,13 @@ export type Settled<T> =
       readonly left: readonly T[]
       readonly source: SourceKind
     }
-  /** `fields`: the names of the fields that differ. */
+  /** The values conflict. `fields` lists the names of the fields that differ. */
   | { readonly kind: 'different'; readonly fields: readonly string[] }
 
-/** Decides between objects of one id. What is kept has one value, and may have come from several places. */
+/**
+ * Resolves a conflict between entries with the same id. The kept entries all have the same value, but may come from
+ * several locations.
+ */
 export function settle<T extends Comparable>(
   items: readonly T[],
   prefer: SourceKind | undefined,
@@ -65,21 +68,21 @@ function differingFields(items: readonly Comparable[], key: FingerprintKey): str
 }
 
 export interface Obstacle {
-  /** `case`: the others differ from it in case alone. `path`: one lies below the other. */
+  /** `case`: the other ids differ only in case. `path`: one id is a parent path of the other. */
   readonly kind: 'case' | 'path'
   readonly others: readonly string[]
 }
 
-/** The ids that an object needs: its own, then other spellings of it, which get the same value. */
+/** The ids that an entry needs: its own id first, then other spellings that get the same value. */
 export interface Claim {
   readonly kind: EntryKind
   readonly ids: readonly string[]
 }
 
 /**
- * The objects that cannot be brought in because of others, by the `kind:id` of their first id. A declared object stays
- * and the others give way. Where none is declared, all that differ only in case and have different values give way, and
- * of two paths the lower one.
+ * Returns the entries that cannot be imported because their ids conflict, keyed by the `kind:id` of their first id. A
+ * declared entry always wins. Otherwise, all entries that differ only in case and have different values are blocked,
+ * and if one path is under another, the nested one is blocked.
  */
 export function obstaclesOf(
   claims: readonly Claim[],
@@ -93,7 +96,8 @@ export function obstaclesOf(
   const obstacles = new Map<string, Obstacle>()
   for (const own of claimed) {
     const [address = ''] = own
-    // Secrets of projects are never in each other's way: Airflow has no variable for them, and their names hold no `/`.
+    // Declared entries are never blocked. Service secrets cannot conflict either, because they do not map to Airflow
+    // environment variables and their names contain no `/`.
     if (own.some((one) => declared.has(one)) || address.startsWith('secret:')) continue
     const twins = (byCase.get(address.toLowerCase()) ?? []).filter((one) => !own.includes(one))
     const higher = above(address).find((one) => known.has(one))
@@ -115,7 +119,7 @@ function idOf(address: string): string {
   return address.slice(address.indexOf(':') + 1)
 }
 
-/** The addresses above an address: `variable:a` and `variable:a/b` for `variable:a/b/c`. */
+/** Returns the parent addresses: `variable:a` and `variable:a/b` for `variable:a/b/c`. */
 function above(address: string): string[] {
   const all: string[] = []
   for (let end = address.indexOf('/'); end !== -1; end = address.indexOf('/', end + 1)) all.push(address.slice(0, end))

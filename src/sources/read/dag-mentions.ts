@@ -1,36 +1,42 @@
 /**
- * Finds the folder of DAGs that an id belongs to: the one folder directly below the root whose files alone mention the
- * id. `assign.ts` derives the id's project from it.
+ * Finds the DAG folder that an id belongs to: the only top-level folder whose files mention the id. `assign.ts` derives
+ * the id's project from this folder.
  *
- * Files are searched for words, not parsed as Python: a mention is the id as a whole word anywhere in a .py, .sql,
- * .yaml or .json file, or the name of its environment variable. An id has no folder if a file directly in the root
- * mentions it, or if several folders do, as with everyday words.
+ * Files are searched for words, not parsed as Python. A mention is the id as a whole word, or the name of its
+ * environment variable, anywhere in a .py, .sql, .yaml or .json file. An id has no folder if a file directly in the
+ * root mentions it, or if several folders do, as happens with common words.
  *
- * Each file is cut into words once and words are looked up, so the number of ids does not matter.
+ * Each file is split into words once and the words are looked up in an index, so the running time does not depend on
+ * the number of ids.
  */
 import { relative, sep } from 'node:path'
 import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
 import { append } from '../../base/collections/groups.ts'
 
 export interface DagFile {
-  /** Absolute. */
+  /** The absolute path of the file. */
   readonly path: string
   readonly text: string
 }
 
 const READ = /\.(?:py|sql|ya?ml|json)$/i
 
-/** A word has the characters of ids, and all characters that are not ASCII: `ümy_conn` does not mention `my_conn`. */
+/**
+ * Matches a word, made of id characters and any non-ASCII characters, so that `ümy_conn` does not count as a mention of
+ * `my_conn`.
+ */
 const WORDS = /[\w./\u0080-\uFFFF-]+/g
 
-/** The folder of each id. `root` is absolute. */
+/** Maps each id to the only top-level folder that mentions it. `root` must be an absolute path. */
 export function mentionsOf(
   files: readonly DagFile[],
   ids: readonly string[],
   root: string,
 ): ReadonlyMap<string, string> {
   const index = new IdIndex(ids)
-  /** The folder of each id; `undefined` where several folders mention it, or a file that is in none. */
+  /**
+   * The folder of each id, or `undefined` if the id is mentioned in several folders or in a file directly in the root.
+   */
   const folders = new Map<string, string | undefined>()
   for (const { path, text } of files) {
     if (!READ.test(path)) continue
@@ -46,7 +52,7 @@ export function mentionsOf(
 
 class IdIndex {
   readonly #ids: ReadonlySet<string>
-  /** Ids by the environment variable that they would have: two that differ in case share one. */
+  /** The ids by the name of their environment variable. Ids that differ only in case share a name. */
   readonly #byEnvName = new Map<string, string[]>()
   readonly #longest: number
 
@@ -74,8 +80,9 @@ class IdIndex {
   }
 
   /**
-   * Finds ids inside of `conn.my_db.host`, `s3/my_db` and `see my_db.`: dots and slashes may be part of an id or only
-   * surround it. The longest id that begins at a part counts, and the search goes on after it. A `-` separates nothing.
+   * Finds ids inside words such as `conn.my_db.host`, `s3/my_db` and `my_db.`, where a dot or slash may be part of the
+   * id or a separator. At each segment the longest matching id wins, and the search continues after it. `-` is not a
+   * separator.
    */
   #lookInside(word: string, found: Set<string>): void {
     const ends = [...word.matchAll(/[./]|$/g)].map(({ index }) => index)

@@ -1,18 +1,19 @@
 /**
- * Finds out how DAGs spell the ids that they ask for (`tide_table`, `Tide_Table`). An environment variable answers for
- * every spelling of its id, but a path in Vault only for one.
+ * Finds how DAGs capitalize the ids that they look up (`tide_table`, `Tide_Table`). This matters because an environment
+ * variable matches its id in any case, whereas a Vault path is case-sensitive.
  *
- * Files are searched, not parsed as Python. A file asks for an id with a quoted text that is the id and nothing else,
- * with such a value in YAML, and with a reference in a template (`{{ var.value.X }}`, `{{ conn.X.host }}`).
- * Identifiers, comments and `os.environ["X"]` do not count. A key of a mapping mostly names something else (`env={"X":
- * "{{ var.value.x }}"}`): it counts only where nothing else asks for that id.
+ * Files are searched, not parsed as Python. A lookup is a string literal or YAML value that equals the id, or a
+ * template reference (`{{ var.value.X }}`, `{{ conn.X.host }}`). Identifiers, comments and `os.environ["X"]` do not
+ * count. A mapping key usually means something else (`env={"X": "{{ var.value.x }}"}`), so it counts only if there is
+ * no other lookup of that id.
  *
- * Invariant: in doubt a spelling counts. One too many is only an entry that nobody reads; one too few breaks a DAG.
+ * Invariant: a doubtful spelling is included. An extra spelling only creates an unused entry, whereas a missing one
+ * breaks a DAG.
  */
 import { mentionsInJinja } from '../dags/templates.ts'
 import type { DagFile } from './dag-mentions.ts'
 
-/** By id in capitals, as in the name of its environment variable: its spellings, and the first file that has each. */
+/** Maps each upper-cased id to its spellings, and each spelling to the first file that uses it. */
 export type AskedSpellings = ReadonlyMap<string, ReadonlyMap<string, string>>
 
 /** Finds how the files spell these ids. `ids` may be in any case. */
@@ -22,11 +23,11 @@ export function askedSpellings(files: readonly DagFile[], ids: readonly string[]
   const keys = new Map<string, Map<string, string>>()
   for (const { path, text } of files) {
     for (const { id, isKey } of askedIn(path, text)) {
-      const capitals = id.toUpperCase()
-      if (!wanted.has(capitals)) continue
+      const upper = id.toUpperCase()
+      if (!wanted.has(upper)) continue
       const all = isKey ? keys : asked
-      const spellings = all.get(capitals) ?? new Map<string, string>()
-      all.set(capitals, spellings)
+      const spellings = all.get(upper) ?? new Map<string, string>()
+      all.set(upper, spellings)
       if (!spellings.has(id)) spellings.set(id, path)
     }
   }
@@ -39,13 +40,16 @@ interface Asked {
 }
 
 function* askedIn(path: string, text: string): Generator<Asked> {
-  // In SQL a quoted text is a value and asks for nothing.
+  // Skip string literals in SQL, because they are data and not lookups.
   if (!/\.sql$/i.test(path)) yield* quotedIn(text)
   if (/\.ya?ml$/i.test(path)) yield* scalarsIn(text)
   for (const { id } of mentionsInJinja(text)) yield { id, isKey: false }
 }
 
-/** First what is skipped (comments, the process environment, texts of several lines), then a quoted text. */
+/**
+ * Matches a string literal. The earlier alternatives consume text that must be skipped: comments, environment lookups
+ * and triple-quoted strings.
+ */
 const QUOTED = new RegExp(
   [
     /#.*/,
@@ -65,13 +69,13 @@ function* quotedIn(text: string): Generator<Asked> {
   }
 }
 
-/** What separates the unquoted scalars of YAML. `quotedIn` finds the quoted ones. */
+/** Matches the separators between unquoted YAML scalars. `quotedIn` handles quoted scalars. */
 const BETWEEN = /((?:^|\s)#.*|[\n,[\]{}]|:(?=\s))/m
 
 function* scalarsIn(text: string): Generator<Asked> {
   const parts = text.split(BETWEEN)
   for (let at = 0; at < parts.length; at += 2) {
-    // Removes the dash of a list, an anchor or a tag before the id.
+    // Strip any list dash, anchor or tag in front of the id.
     yield { id: (parts[at] ?? '').trim().replace(/^(?:[-&!]\S*\s+)+/, ''), isKey: parts[at + 1] === ':' }
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Removes repetitions from findings and places. One `.env` may be read three times (as a source, for the variables of
- * compose files, and as an env file of services), and each reader finds the same mistake in the same line. Pure.
+ * Removes duplicate findings and locations. A `.env` file may be read three times (as a source, for interpolation in
+ * compose files, and as a service's env file), and each parser reports the same mistake on the same line. Pure.
  */
 import type { Finding } from './found.ts'
 
-/** Keeps one of several findings with the same code, place and name: the most severe, at the position of the first. */
+/** Merges findings that have the same code, location and id. The most severe one wins, at the position of the first. */
 export function dedupe(findings: readonly Finding[]): readonly Finding[] {
   const once = new Map<string, Finding>()
   for (const finding of findings) {
@@ -15,13 +15,13 @@ export function dedupe(findings: readonly Finding[]): readonly Finding[] {
   return [...once.values()]
 }
 
-/** Keeps each place once, also where one reader gives only its line (`.env:5`) and another its column (`.env:5:1`). */
+/** Removes duplicate locations. `.env:5:1` counts as a duplicate of `.env:5`. */
 export function placesOnce(where: readonly string[]): readonly string[] {
   const all = new Set(where)
   return [...all].filter((place) => lineOf(place) === place || !all.has(lineOf(place)))
 }
 
-/** Shortens `.env:5:1` to `.env:5`: what begins in the first column is the whole line. */
+/** Shortens `.env:5:1` to `.env:5`, because a location in column 1 refers to the whole line. */
 function lineOf(where: string): string {
   return where.replace(/(?<=:\d+):1$/, '')
 }

@@ -1,10 +1,10 @@
 /**
- * The connections that Airflow creates by itself. They are examples for people to fill in, which nobody uses as they
- * are, so an import leaves them out unless somebody changed them. Versions up to 2.6 created them with every new
- * database; `airflow connections create-default-connections` still does.
+ * The default connections that Airflow creates. They are placeholders that are not used as they are, so an import skips
+ * them unless they were modified. Airflow 2.6 and earlier created them in every new database, and `airflow connections
+ * create-default-connections` still does.
  *
- * The list has what Airflow 2.11 and 3.3 create, in the form in which Vault would hold it. A test of the airflow suite
- * compares it with both.
+ * The list contains the defaults of Airflow 2.11 and 3.3, in the form in which they would be stored in Vault. A test in
+ * the airflow suite compares it with both versions.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { canonicalJson, type Json } from '../../base/sensitive/index.ts'
@@ -81,10 +81,13 @@ export const DEFAULT_CONNECTIONS: Readonly<Record<string, JsonObject>> = {
 const SQLITE = 'sqlite_default'
 const SQLITE_HOST = /[/\\]sqlite_default\.db$/
 
-/** Sources that can hold Airflow's own defaults. In all others somebody has written what is there. */
+/**
+ * The sources that can contain Airflow's default connections. In any other source, every connection was written by a
+ * user.
+ */
 const HOLDERS: ReadonlySet<SourceKind> = new Set(['airflow-db', 'airflow-export', 'vault'])
 
-/** Whether Airflow made the connection and nobody changed it. With one field changed it is the user's. */
+/** Checks whether an entry is an unmodified default connection. If any field differs, it counts as the user's own. */
 export function isUntouchedDefault({ kind, id, data, description, team, origin }: FoundEntry): boolean {
   if (kind !== 'connection' || !HOLDERS.has(origin.source) || !Object.hasOwn(DEFAULT_CONNECTIONS, id)) return false
   if ((description ?? '') !== '' || team !== undefined) return false
@@ -98,7 +101,7 @@ function isDefaultHost(id: string, host: Json | undefined, usual: Json | undefin
   return lower(host) === lower(usual)
 }
 
-/** The host in lower case, as a URI has it: an export in that form counts as untouched too. */
+/** Lower-cases the host, as a URI does, so that a default connection exported as a URI still counts as unmodified. */
 function lower(host: Json | undefined): string {
   return typeof host === 'string' ? host.toLowerCase() : ''
 }

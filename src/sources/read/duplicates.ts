@@ -1,10 +1,10 @@
 /**
- * Finds credentials that are stored under several names. It compares keyed digests, so values are neither kept nor
+ * Finds credentials that are stored under several names. It compares keyed digests, so values are never stored or
  * shown.
  *
- * What counts as a credential is decided by its place: a field or variable that is named like one (`password`), and
- * every field of a secret. Other variables and environment variables are compared with credentials, but not with each
- * other: `eu` in twenty of them means nothing. Short values are not compared, because they are ordinary words.
+ * A credential is any field of a service secret, or a field or variable with a name such as `password`. Other variables
+ * and environment variables are compared with credentials but not with each other, because twenty variables with the
+ * value `eu` are not a problem. Short values are ignored, because they are usually ordinary words.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { isSecretName } from '../../airflow/detect/index.ts'
@@ -25,7 +25,7 @@ export interface Named {
   readonly data: Sensitive<JsonObject>
 }
 
-/** Shorter values are not compared. In characters. */
+/** The minimum length, in characters, of a value that is checked for duplicates. */
 const SHORTEST = 6
 
 export function duplicatesOf(all: readonly Named[], key: FingerprintKey): readonly Duplicate[] {

@@ -1,4 +1,6 @@
-/** Reports a source that was saved or copied wrongly, before a parser blames its syntax. Pure. */
+/**
+ * Reports a file that was damaged when it was saved or copied, before a parser reports a misleading syntax error. Pure.
+ */
 import { savingFault } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
 

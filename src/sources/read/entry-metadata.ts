@@ -1,10 +1,10 @@
 /**
- * Makes the custom_metadata of an imported entry, to which Plenum's marks are added later: description and team of the
- * object (a variable's data has no place for them, and Airflow has no use for a team's name in Vault), and what others
- * had written there in another Vault.
+ * Builds the custom_metadata of an imported entry. Plenum's own marks are added later. The metadata contains the
+ * entry's description and team (a variable's data has no field for them, and Airflow does not read a team name from
+ * Vault), plus any custom metadata that the entry had in a source Vault.
  *
- * Vault takes 64 keys of up to 128 bytes, and values of 1 to 512 bytes of visible characters. Description and team are
- * cut to that; a key of others is kept whole or not at all.
+ * Vault allows 64 keys of up to 128 bytes, with values of 1 to 512 bytes of printable characters. The description and
+ * team are truncated to fit. Metadata from a source Vault is never truncated: a key that does not fit is dropped.
  */
 import { type CustomMetadata, OWN_KEYS } from '../../hub/index.ts'
 import type { FoundEntry, Note } from './found.ts'
@@ -20,10 +20,16 @@ export interface EntryMetadata {
   readonly notes: readonly Note[]
 }
 
-/** Vault's 64 keys, less those for Plenum's marks and one that is needed while older versions are written. */
+/**
+ * Vault's limit of 64 keys, minus the keys for Plenum's marks and one key that is needed while older versions are
+ * written.
+ */
 const MAX_KEYS = MAX_METADATA_KEYS - OWN_KEYS.length - 1
 
-/** Takes description and team of the first object that has them. A connection's description is in its data already. */
+/**
+ * Builds the metadata from the first description and the first team in `all`. A connection's description is omitted,
+ * because it is already in the connection's data.
+ */
 export function entryMetadata(
   all: readonly Pick<FoundEntry, 'kind' | 'description' | 'team' | 'customMetadata'>[],
 ): EntryMetadata {
@@ -35,22 +41,22 @@ export function entryMetadata(
   return { metadata: { ...others.metadata, ...own.metadata }, notes: [...own.notes, ...others.notes] }
 }
 
-/** `taken`: keys that are there already. */
+/**
+ * Merges the custom metadata from source Vaults, within Vault's limits. `taken` lists the keys that are already in use.
+ */
 function ofOthers(all: readonly CustomMetadata[], taken: readonly string[]): EntryMetadata {
   const given = new Map<string, string>()
   for (const [key, value] of all.flatMap((one) => Object.entries(one))) if (!given.has(key)) given.set(key, value)
   const wanted = [...given].filter(([key]) => !taken.includes(key))
   const fitting = wanted.filter(([key, value]) => isTaken(key, MAX_KEY_BYTES) && isTaken(value, MAX_BYTES))
   const kept = fitting.slice(0, Math.max(0, MAX_KEYS - taken.length))
-  const limits = `Vault keeps ${MAX_KEY_BYTES} bytes of a key and ${MAX_BYTES} visible ones of a value`
+  const limits = `Vault allows ${MAX_KEY_BYTES} bytes per key and ${MAX_BYTES} bytes of printable characters per value`
   const left = [
     { lost: wanted.filter((one) => !fitting.includes(one)), why: limits },
-    { lost: fitting.slice(kept.length), why: "Vault keeps 64 keys, Plenum's own among them" },
+    { lost: fitting.slice(kept.length), why: "Vault allows 64 keys, including Plenum's own" },
   ]
   const notes = left.flatMap(({ lost, why }): Note[] =>
-    lost.length === 0
-      ? []
-      : [{ kind: 'kept-aside', text: `its custom metadata ${named(lost)} is not imported: ${why}` }],
+    lost.length === 0 ? [] : [{ kind: 'kept-aside', text: `custom metadata ${named(lost)} is not imported: ${why}` }],
   )
   return { metadata: Object.fromEntries(kept), notes }
 }
@@ -78,17 +84,17 @@ function described(all: readonly Pick<FoundEntry, 'kind' | 'description' | 'team
     const kept = cut(line)
     if (kept !== '') metadata[key] = kept
     if (kept !== line)
-      notes.push({ kind: 'kept-aside', text: `its ${key} is cut to ${MAX_BYTES} bytes, which Vault keeps of it` })
+      notes.push({ kind: 'kept-aside', text: `the ${key} is truncated to Vault's limit of ${MAX_BYTES} bytes` })
     else if (line !== text.trim())
       notes.push({
         kind: 'kept-aside',
-        text: `line breaks and control characters of its ${key} become blanks in Vault`,
+        text: `line breaks and control characters in the ${key} are replaced with spaces in Vault`,
       })
   }
   return { metadata, notes }
 }
 
-/** Shortens a text between characters, never inside of one. */
+/** Truncates a string to `MAX_BYTES` without splitting a character. */
 function cut(text: string): string {
   if (Buffer.byteLength(text) <= MAX_BYTES) return text
   let bytes = 0

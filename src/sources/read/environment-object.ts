@@ -1,11 +1,11 @@
 /**
- * Finds out what an environment variable is to Airflow: a connection (`AIRFLOW_CONN_X`), a variable (`AIRFLOW_VAR_X`),
- * a setting of Airflow itself (`AIRFLOW__SECTION__KEY`), or a name that Airflow does not know. Used for `.env` files,
- * compose files and chart values alike.
+ * Classifies an environment variable as a connection (`AIRFLOW_CONN_X`), a variable (`AIRFLOW_VAR_X`), an Airflow
+ * setting (`AIRFLOW__SECTION__KEY`), or a name that Airflow does not use. Shared by `.env` files, compose files and
+ * chart values.
  *
- * Ids come out in lower case. Airflow puts an id into capitals to find its variable, so the variable's name does not
- * show how the id is spelled; `spelling.ts` decides that later, from all sources. Settings are not imported. A finding
- * names those that hold a secret in clear.
+ * Ids are returned in lower case. Airflow upper-cases an id to find its environment variable, so the name does not show
+ * the id's real case. `spelling.ts` determines the case later, from all sources. Settings are not imported, but a
+ * setting that contains a plaintext secret is reported as a finding.
  */
 import { type JsonObject, storedVariable } from '../../airflow/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -26,8 +26,8 @@ export function environmentObject(
   notes: readonly Note[],
 ): EnvironmentObject {
   if (value.reveal().includes('\0')) {
-    const text = 'its value holds a NUL byte, which no environment variable can carry'
-    return refused('import-bad-line', name, origin, text, 'remove the byte from the source')
+    const text = 'the value contains a NUL byte, which is not allowed in an environment variable'
+    return refused('import-bad-line', name, origin, text, 'remove the NUL byte from the source')
   }
   if (/^AIRFLOW__[^_].*?__/.test(name)) return { kind: 'setting', finding: settingFinding(name, value, origin) }
   const address = addressOf(name)
@@ -41,7 +41,7 @@ export function environmentObject(
   }
 }
 
-/** A connection or variable whose id is written out, so that its case is known. */
+/** Parses a connection or variable whose id is given explicitly, so that the id's case is known. */
 export function namedObject(
   { kind, id, team }: Pick<Address, 'kind' | 'id' | 'team'>,
   value: Sensitive<string>,
@@ -68,8 +68,9 @@ interface Address {
 }
 
 /**
- * The name of a team's object is `AIRFLOW_CONN__TEAM___ID`. The team's name may hold several `_` itself. With teams
- * Airflow finds no id that holds `___`, so the id begins after the last `___`.
+ * Matches the environment variable of a connection or variable. A team's entry has the form `AIRFLOW_CONN__TEAM___ID`.
+ * The team name may contain underscores, but in multi-team mode Airflow does not support ids that contain `___`, so the
+ * id starts after the last `___`.
  */
 const AIRFLOW_NAME = /^AIRFLOW_(?<what>CONN|VAR)_(?:_(?<team>[A-Za-z0-9_-]{3,50})___(?=.))?(?<id>.*)$/s
 
@@ -81,13 +82,13 @@ function addressOf(name: string): Address | undefined {
   const team = groups?.['team']?.toLowerCase()
   const notes: Note[] = []
   if (name !== name.toUpperCase()) {
-    const text = `Airflow looks for ${name.toUpperCase()} and never finds ${name}`
+    const text = `Airflow never reads ${name}, because it looks for ${name.toUpperCase()}`
     notes.push({ kind: 'normalised', text })
   }
   if (team !== undefined) {
     notes.push({
       kind: 'normalised',
-      text: `it is of team ${team} where Airflow runs with multi_team, and has the id ${`_${groups?.['team']}___${written}`.toLowerCase()} where not`,
+      text: `with multi_team enabled, this entry belongs to team ${team}; without it, Airflow reads it under the id ${`_${groups?.['team']}___${written}`.toLowerCase()}`,
     })
   }
   return { kind, name, id: written.toLowerCase(), team, notes }
@@ -99,10 +100,17 @@ function connectionObject(
   origin: Origin,
   notes: readonly Note[],
 ): EnvironmentObject {
-  if (id === '') return refused('import-id', name, origin, 'there is no connection id after the prefix', NAME_IT)
+  if (id === '')
+    return refused('import-id', name, origin, 'missing connection id after the AIRFLOW_CONN_ prefix', NAME_IT)
   if (value.reveal() === '') {
-    const text = 'it is empty, so Airflow finds no connection'
-    const finding = findingOf('import-bad-connection', id, origin, text, 'remove it from the source')
+    const text = 'the value is empty, so Airflow does not find this connection'
+    const finding = findingOf(
+      'import-bad-connection',
+      id,
+      origin,
+      text,
+      'remove the environment variable from the source',
+    )
     return { kind: 'finding', finding: { ...finding, severity: 'warning' } }
   }
   const written = readConnectionText(id, value)
@@ -129,7 +137,8 @@ function variableObject(
   origin: Origin,
   notes: readonly Note[],
 ): EnvironmentObject {
-  if (id === '') return refused('import-id', name, origin, 'there is no variable key after the prefix', NAME_IT)
+  if (id === '')
+    return refused('import-id', name, origin, 'missing variable key after the AIRFLOW_VAR_ prefix', NAME_IT)
   const data = storedVariable(value)
   const found = {
     kind: 'variable',
@@ -141,7 +150,7 @@ function variableObject(
   return { kind: 'found', found }
 }
 
-const NAME_IT = 'put it there, or remove the line'
+const NAME_IT = 'add a name after the prefix, or remove the line'
 
 function rest(data: Sensitive<JsonObject>, origin: Origin, notes: readonly Note[]): Omit<FoundEntry, 'kind' | 'id'> {
   return { data, description: undefined, team: undefined, origin, notes }

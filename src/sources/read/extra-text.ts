@@ -1,6 +1,6 @@
 /**
- * Decides how the `extra` of a connection is stored, from its text: as an object, or as the text itself where
- * JavaScript would change its numbers (`airflow/exact-numbers.ts`). Airflow reads both.
+ * Decides how to store a connection's `extra`: as an object, or as the original JSON string if parsing it in JavaScript
+ * would change its numbers (see `airflow/exact-numbers.ts`). Airflow accepts both.
  */
 import { type JsonObject, numbersSurvive, parseJsonText } from '../../airflow/index.ts'
 import { isTooDeep } from '../../base/text/index.ts'
@@ -9,7 +9,9 @@ export type ExtraReading =
   | { readonly kind: 'none' }
   | { readonly kind: 'object'; readonly value: JsonObject }
   | { readonly kind: 'text'; readonly value: string }
-  /** `text`: it is not JSON. `json`: it is JSON, but no object. `deep`: it is nested too deep. */
+  /**
+   * The extra is invalid. `why` is `text` (not JSON), `json` (JSON but not an object) or `deep` (nested too deeply).
+   */
   | { readonly kind: 'refused'; readonly why: 'text' | 'json' | 'deep' }
 
 export function readExtra(text: string): ExtraReading {

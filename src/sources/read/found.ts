@@ -1,9 +1,9 @@
 /**
- * The form in which every source returns what it holds: connections, variables and secrets as Vault will hold them, and
- * environment variables that Airflow does not know.
+ * The types that every import source returns: connections, variables and secrets in the form in which they will be
+ * stored in Vault, and environment variables that Airflow does not use.
  *
- * Invariants: a value is wrapped (`Sensitive`) when it is read. Notes and findings never hold a piece of a value.
- * Whatever cannot be read becomes a finding that names the object, and everything else is still read.
+ * Invariants: a value is wrapped in `Sensitive` as soon as it is read. Notes and findings never contain any part of a
+ * value. An entry that cannot be read becomes a finding, and the other entries are still read.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import type { Finding, FindingCode } from '../../base/findings/index.ts'
@@ -13,10 +13,10 @@ import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type { Finding }
 
-/** A finding without its place and its object. */
+/** A finding without its location and entry id. */
 export type Problem = Pick<Finding, 'severity' | 'code' | 'text' | 'hint'>
 
-/** The sources as `plenum import` names them, in the order of its help. */
+/** The source names that `plenum import` accepts, in the order in which its help lists them. */
 export const SOURCE_KINDS = [
   'airflow-db',
   'airflow-export',
@@ -28,54 +28,57 @@ export const SOURCE_KINDS = [
 ] as const
 export type SourceKind = (typeof SOURCE_KINDS)[number]
 
-/** Where a value is, so that `--finish` finds it again. */
+/** The location of a value in its source, so that `--finish` can find it again. */
 export type ValueLocation =
   | { readonly kind: 'row'; readonly table: 'connection' | 'variable'; readonly rowId: number }
-  /** Lines `line` to `lastLine` (from 1, both included) of a file (absolute path) set this name. */
+  /** The lines that set `name`. `file` is an absolute path, and the line numbers are 1-based and inclusive. */
   | {
       readonly kind: 'lines'
       readonly file: string
       readonly line: number
       readonly lastLine: number
       readonly name: string
-      /** In chart values: all entries that have to be removed with it, itself included. */
+      /** For chart values: all items that must be removed together, including this one. */
       readonly parts?: readonly Part[]
     }
-  /** One entry of a file that is not edited line by line: an export, a settings file, a manifest. */
+  /** An entry in a file that Plenum does not edit line by line, such as an export, a settings file or a manifest. */
   | {
       readonly kind: 'file'
       readonly file: string
-      /** The environment variable, if it is one. */
+      /** The name of the environment variable, if the entry came from one. */
       readonly name?: string
-      /** What to do about it, if that is not the same for the whole source. */
+      /** Clean-up instructions for this entry, if they differ from those for the source as a whole. */
       readonly instruction?: string
     }
   | { readonly kind: 'vault'; readonly path: string; readonly version: number }
 
-/** An entry of chart values: an item of an `env` or `secret` list, or a key of a Secret or ConfigMap. */
+/** One item in chart values: an element of an `env` or `secret` list, or a key of a Secret or ConfigMap. */
 export interface Part {
   readonly file: string
   readonly line: number
   readonly lastLine: number
   readonly name: string
-  /** For a key, the name of its Secret or ConfigMap. */
+  /** If the item is a key, the name of its Secret or ConfigMap. */
   readonly holder?: string | undefined
 }
 
 export interface Origin {
   readonly source: SourceKind
-  /** For people: `.env:12`, `docker-compose.yml:14:7`, `connection row 17`. Paths as the caller gave them. */
+  /**
+   * The location to show to the user: `.env:12`, `docker-compose.yml:14:7`, `connection row 17`. Paths are as the
+   * caller passed them.
+   */
   readonly where: string
   readonly place: ValueLocation
 }
 
 /**
- * Something to know about an object that was read.
+ * A remark for the user about an entry that was read. The kinds are:
  *
- *   lossy        the format lost something before Plenum saw it
- *   normalised   Airflow reads something else than is written; the text names both
- *   dialect      other readers of this file see something else
- *   kept-aside   something goes to custom_metadata or nowhere, because Vault's data has no place for it
+ *   lossy        the source format lost information before Plenum read it
+ *   normalised   Airflow interprets the entry differently from how it is written, and the note gives both forms
+ *   dialect      other programs that read the same file get a different value
+ *   kept-aside   a field does not fit in the secret's data, so it is moved to custom_metadata or dropped
  */
 export interface Note {
   readonly kind: 'lossy' | 'normalised' | 'dialect' | 'kept-aside'
@@ -85,27 +88,30 @@ export interface Note {
 interface FoundAs<Kind extends string> {
   readonly kind: Kind
   /**
-   * connection  conn_id; the stored form: Airflow's eight keys, empty ones left out, `extra` an object, or its own text
-   *             where its numbers would change
-   * variable    key; `{"value": "<text>"}`
-   * secret      `<project>/<name>` or `<name>`; the data as it is
-   * name        an environment variable that is no Airflow object; `{"value": "<text>"}`
+   * The entry's id. Its meaning and the form of `data` depend on `kind`:
+   *
+   * - connection: the conn_id. `data` has Airflow's eight keys, without empty ones. `extra` is an object, or the
+   *   original JSON string if parsing would change its numbers.
+   * - variable: the key. `data` is `{"value": "<text>"}`.
+   * - secret: `<project>/<name>` or `<name>`. `data` is unchanged.
+   * - name: an environment variable that is not a connection or variable. `data` is `{"value": "<text>"}`.
    */
   readonly id: string
   /**
-   * The environment variable in which the connection or variable stood. `id` is then in lower case, however DAGs spell
-   * it.
+   * The environment variable that the connection or variable came from. If it is set, `id` is in lower case, regardless
+   * of how DAGs spell it.
    */
   readonly environmentName?: string | undefined
   /**
-   * Variables in the value whose text no file supplies: they came from the calling shell, or were replaced by their
-   * default. Includes those reached through `.env`, and a bare `NAME` that is passed through. Absent if there are none.
+   * The variables in the value that no file defines: they came from the calling shell or fell back to their default.
+   * Includes variables that are referenced through `.env`, and a bare `NAME` that is passed through. Absent if there
+   * are none.
    */
   readonly fromShell?: readonly string[]
   readonly data: Sensitive<JsonObject>
   readonly description: string | undefined
   readonly team: string | undefined
-  /** The custom metadata that others than Plenum gave it in another Vault. */
+  /** The entry's custom metadata in the source Vault, without Plenum's own keys. */
   readonly customMetadata?: CustomMetadata | undefined
   readonly origin: Origin
   readonly notes: readonly Note[]
@@ -113,32 +119,35 @@ interface FoundAs<Kind extends string> {
 
 export type FoundEntry = FoundAs<'connection'> | FoundAs<'variable'> | FoundAs<'secret'> | FoundAs<'name'>
 
-/** One setting of the keyword arguments of Airflow's secrets backend. */
+/** One definition of the keyword arguments for Airflow's secrets backend. */
 export interface BackendArguments {
   readonly from: 'value' | 'command' | 'secret'
-  /** The JSON, the command that prints it, or the name of the Kubernetes Secret that has it. */
+  /** The JSON, the command that prints the JSON, or the name of the Kubernetes Secret that contains it. */
   readonly text: Sensitive<string>
 }
 
 export interface Reading {
   readonly source: SourceKind
-  /** For people, without credentials: `PostgreSQL at db.example.com:5432/airflow`, `.env`. */
+  /** The source's display name, without credentials: `PostgreSQL at db.example.com:5432/airflow`, `.env`. */
   readonly label: string
-  /** Lines for the report: `Airflow 3.3 by its columns`, `2 Fernet keys`. */
+  /** Facts about the source to show in the report, such as `2 Fernet keys`. */
   readonly facts: readonly string[]
-  /** Versions of the Airflow that the source belongs to, where it tells them. */
+  /** The Airflow and provider versions that were detected in the source, if any. */
   readonly versions?: readonly DetectedVersion[] | undefined
-  /** Only chart values have it: the variables that tasks get, with the options of `config` under the names of their variables. */
+  /**
+   * For chart values only: the environment variables that tasks get. Options from `config` appear under their
+   * `AIRFLOW__…` names.
+   */
   readonly environment?: ReadonlyMap<string, Sensitive<string>>
-  /** Only chart values have it: the backend's arguments in every component. */
+  /** For chart values only: the secrets backend's arguments in every component. */
   readonly backendArguments?: readonly BackendArguments[]
   readonly found: readonly FoundEntry[]
   readonly findings: readonly Finding[]
 }
 
 /**
- * Ends an import that cannot be carried out at all: a wrong DSN, a missing file, an invalid Fernet key or map file. Its
- * codes begin with `import-`, except `address-untrusted`.
+ * Aborts an import that cannot run at all, for example because of a wrong DSN, a missing file, or an invalid Fernet key
+ * or map file. All codes start with `import-`, except `address-untrusted`.
  */
 export class ImportError extends CodedError<FindingCode> {
   override readonly name = 'ImportError'
@@ -147,10 +156,10 @@ export class ImportError extends CodedError<FindingCode> {
 export interface DetectedVersion {
   readonly of: 'airflow' | 'provider'
   /**
-   * The possible versions, the oldest first: `['2.9.3']`, `['2.10', '2.11']`. Empty: the source belongs to an Airflow,
-   * but does not show which.
+   * The possible versions, oldest first: `['2.9.3']`, `['2.10', '2.11']`. Empty if the source belongs to an Airflow
+   * whose version is unknown.
    */
   readonly versions: readonly string[]
-  /** For people: `docker-compose.yml:3:12`, `the database`. */
+  /** The location to show to the user: `docker-compose.yml:3:12`, `the database`. */
   readonly where: string
 }

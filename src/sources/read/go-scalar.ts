@@ -1,8 +1,8 @@
 /**
- * Tells what an unquoted YAML scalar means to programs that are written in Go. The Astro CLI uses version 3 of go-yaml
- * and Helm version 2, which differ: `yes` is text in version 3 and true in version 2. `012` is ten in both.
+ * Resolves an unquoted YAML scalar as Go programs do. The Astro CLI uses go-yaml v3 and Helm uses go-yaml v2, and the
+ * two differ: `yes` is a string in v3 but true in v2. `012` is 10 in both.
  *
- * Invariant: a number keeps every digit it is written with, though Go may keep fewer.
+ * Invariant: a number keeps all the digits that it was written with, even if Go would drop some.
  */
 import type { YamlScalar } from './located-tree.ts'
 import type { Note } from './found.ts'
@@ -12,12 +12,12 @@ export type GoYaml = 'v2' | 'v3'
 export type GoScalar =
   | { readonly kind: 'nothing' }
   | { readonly kind: 'boolean'; readonly value: boolean }
-  /** `text`: the number in decimal, without an exponent. `isExact`: Go keeps all its digits. */
+  /** `text` is the number in decimal, without an exponent. `isExact` is true if Go preserves all its digits. */
   | { readonly kind: 'number'; readonly text: string; readonly isExact: boolean }
   | { readonly kind: 'time' }
   | { readonly kind: 'text' }
 
-/** The text that such a program passes on for a scalar. */
+/** The string that a Go program produces from a scalar, with notes about any conversion. */
 export interface ScalarText {
   readonly text: string
   readonly notes: readonly Note[]
@@ -42,7 +42,7 @@ function booleanOf(text: string, version: GoYaml): boolean | undefined {
   return word === null ? undefined : word.groups?.['yes'] !== undefined
 }
 
-/** The four layouts in which go-yaml takes a text for a time. */
+/** Matches the four layouts that go-yaml parses as a timestamp. */
 const TIME = /^\d{4}-\d{1,2}-\d{1,2}(?:[Tt ]\d{1,2}:\d{1,2}:\d{1,2}(?:\.\d+)?(?:[Zz]|[-+]\d{2}:\d{2})?)?$/
 
 const BASED = /^(?<sign>[-+]?)0(?:[xX](?<hex>[\da-fA-F]+)|[bB](?<binary>[01]+)|[oO]?(?<octal>[0-7]+))$/
@@ -58,7 +58,7 @@ function integerOf(written: string): GoScalar | undefined {
   return { kind: 'number', text: value.toString(), isExact: true }
 }
 
-/** Longer numbers are not computed, because that would take long. The largest double has fewer digits. */
+/** Longer numbers are not converted, because that would be slow. Even the largest double has fewer digits. */
 const MAX_DIGITS = 400
 
 function decimalInteger(text: string): bigint | undefined {
@@ -84,21 +84,22 @@ function floatOf(written: string): GoScalar | undefined {
   if (groups === undefined || !Number.isFinite(value)) return undefined
   if (text.length > MAX_DIGITS) return { kind: 'number', text: written, isExact: false }
   const { sign = '', whole = '', part = '', only = '' } = groups
-  // This is too small for a double, and would take as many zeros as its exponent says.
+  // The number underflows a double. Return it as written, because expanding its exponent could take a huge number of
+  // zeros.
   if (value === 0 && /[1-9]/.test(`${whole}${part}${only}`)) return { kind: 'number', text: written, isExact: false }
   const decimal = decimalOf(text)
   const kept = decimalOf(String(Math.abs(value)))
   return { kind: 'number', text: `${sign === '-' ? '-' : ''}${decimal}`, isExact: decimal === kept }
 }
 
-/** The number as a decimal, without sign and exponent. */
+/** Returns the absolute value of a number in decimal notation, without an exponent. */
 function decimalOf(number: string): string {
   const { whole = '', part = '', only = '', exponent = '0' } = FLOAT.exec(number)?.groups ?? {}
   const digits = `${whole}${part}${only}`
   return positional(digits, whole.length + (/[1-9]/.test(digits) ? Number(exponent) : 0))
 }
 
-/** Puts the decimal point after the first `point` digits. `point` may be negative, or larger than there are digits. */
+/** Inserts the decimal point after the first `point` digits. `point` may be negative or exceed the number of digits. */
 function positional(digits: string, point: number): string {
   const shifted = point > 0 ? digits : `${'0'.repeat(1 - point)}${digits}`
   const at = Math.max(point, 1)

@@ -1,11 +1,11 @@
 /**
- * Finds the secrets of a hub where they are today (Airflow's database, its exports, `.env` and compose files, another
- * Vault, ...) and turns them into entries for Vault. Each source has a reader, and all readers return one form
- * (`found.ts`). Nothing in this folder writes: `features/import` puts the entries into Vault.
+ * Finds a hub's secrets in their current sources (Airflow's database, exports, `.env` and compose files, another Vault,
+ * ...) and turns them into entries for Vault. Each source has a reader, and all readers return the types in `found.ts`.
+ * Nothing in this folder writes anything: `features/import` stores the entries in Vault.
  *
- *   read...         one source -> everything that it holds
- *   selectObjects   what all sources hold -> the entries to import, and what is left out and why
- *   importReport    the same as plain data, for people and programs
+ *   read...         reads everything in one source
+ *   selectObjects   decides which entries to import from all sources, and which to skip and why
+ *   importReport    describes the selection as plain data, for users and for programs
  */
 export { createRowReader, readAirflowDatabase, type RowReader } from './airflow-db/index.ts'
 export { readAirflowExport } from './airflow-export/index.ts'

@@ -1,18 +1,18 @@
-/**
- * Writes the tree of `located-tree.ts` as JSON text in which numbers keep every digit, which `JSON.stringify` cannot
- * do.
- */
+/** Serializes a `located-tree.ts` tree as JSON. Unlike `JSON.stringify`, it preserves every digit of a number. */
 import type { YamlNode } from './located-tree.ts'
 
-/** Gives the JSON of an unquoted scalar: a number, true, false or null. `undefined`: it is a text and gets quotes. */
+/**
+ * Returns the JSON for an unquoted scalar that is a number, true, false or null. Returns `undefined` for a string,
+ * which the caller then quotes.
+ */
 export type PlainReading = (text: string) => string | undefined
 
-/** For trees that come from JSON, where an unquoted scalar is JSON already. */
+/** The `PlainReading` for trees parsed from JSON, whose unquoted scalars are already valid JSON. */
 export function jsonPlain(text: string): string {
   return text
 }
 
-/** JSON on one line without blanks, to be put into another text. */
+/** Serializes a node as JSON on one line, without whitespace. */
 export function compactJson(node: YamlNode, plain: PlainReading): string {
   switch (node.kind) {
     case 'scalar':

@@ -1,16 +1,16 @@
 /**
- * Parses JSON into the tree of `located-tree.ts`: every entry knows its lines, and numbers stay as they are written,
- * because JavaScript cannot keep all of them.
+ * Parses JSON into a `located-tree.ts` tree. Every item records its line numbers, and numbers are kept as written,
+ * because JavaScript cannot represent all of them exactly.
  *
- * Accepts what Python's `json` writes and reads: `NaN` and `Infinity` as well. The last of several equal keys wins,
- * with a finding. Findings name places and never quote the text.
+ * Accepts everything that Python's `json` module reads and writes, including `NaN` and `Infinity`. A duplicate key is
+ * reported as a finding, and its last value wins. Findings give locations and never quote the text.
  */
 import { DEEPEST } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
 import type { LocatedOptions, Span, YamlItem, YamlNode, YamlScalar } from './located-tree.ts'
 import { parseJsonText } from '../../airflow/index.ts'
 
-/** Undefined when the text is not JSON; a finding says where it goes wrong. */
+/** Parses JSON. If the text is invalid, adds a finding with the location of the error and returns undefined. */
 export function readLocatedJson({ shown, text, findings }: LocatedOptions): YamlNode | undefined {
   const reader = new JsonReader(text)
   try {
@@ -18,8 +18,8 @@ export function readLocatedJson({ shown, text, findings }: LocatedOptions): Yaml
     for (const { line, first } of reader.duplicates) {
       findings.push({
         ...at(shown, line, 1, 'import-duplicate-key'),
-        text: `this key is written twice in its object; the first is in line ${first}`,
-        hint: 'remove one of the two',
+        text: `duplicate key in this JSON object (first used on line ${first})`,
+        hint: 'remove one of the two keys',
       })
     }
     return node
@@ -28,7 +28,7 @@ export function readLocatedJson({ shown, text, findings }: LocatedOptions): Yaml
     findings.push({
       ...at(shown, error.line, error.column, 'import-json'),
       text: error.message,
-      hint: 'export it again, or correct it here',
+      hint: 'export the file again, or fix the JSON',
     })
     return undefined
   }
@@ -40,7 +40,7 @@ function at(shown: string, line: number, column: number, code: JsonCode): Omit<F
   return { severity: 'error', code, where: `${shown}:${line}:${column}`, id: undefined }
 }
 
-/** Ends the recursion. It is caught in this file. */
+/** Thrown to abort the recursive parser on a syntax error. Never leaves this file. */
 class JsonProblem extends Error {
   readonly line: number
   readonly column: number
@@ -55,12 +55,12 @@ class JsonProblem extends Error {
 const SPACE = /[ \t\n\r]*/y
 const PLAIN = /-?(?:\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|Infinity)|true|false|null|NaN/y
 
-/** What people add to JSON from other formats, by how it begins. */
+/** Syntax from other formats that often ends up in JSON files: how it starts, and the message to show. */
 const FOREIGN = [
-  ['//', 'JSON allows no comments'],
-  ['/*', 'JSON allows no comments'],
-  ['#', 'JSON allows no comments'],
-  ['```', 'this is the ``` of Markdown, which is no part of the JSON'],
+  ['//', 'comments are not allowed in JSON'],
+  ['/*', 'comments are not allowed in JSON'],
+  ['#', 'comments are not allowed in JSON'],
+  ['```', 'unexpected Markdown code fence (```) in JSON'],
 ] as const
 
 type Point = Pick<Span, 'line' | 'column'>
@@ -74,8 +74,8 @@ class JsonReader {
   /** The offset at which `#line` begins. */
   #lineStart = 0
   /**
-   * Where the next line break is. It is kept, because a text of one line would otherwise be searched to its end for
-   * every value.
+   * The offset of the next line break. It is cached so that a single-line document is not scanned to its end for every
+   * value.
    */
   #nextBreak: number
 
@@ -86,16 +86,16 @@ class JsonReader {
 
   readAll(): YamlNode {
     this.#space()
-    if (this.#offset === this.#text.length) throw this.#problem('there is nothing in it')
+    if (this.#offset === this.#text.length) throw this.#problem('the JSON is empty')
     const node = this.#value()
     this.#space()
-    if (this.#offset < this.#text.length) throw this.#problem('there is text after the end of the JSON')
+    if (this.#offset < this.#text.length) throw this.#problem('unexpected text after the end of the JSON')
     return node
   }
 
   #value(): YamlNode {
     this.#depth += 1
-    if (this.#depth > DEEPEST) throw this.#problem(`this is nested deeper than ${DEEPEST} levels`)
+    if (this.#depth > DEEPEST) throw this.#problem(`the JSON is nested more than ${DEEPEST} levels deep`)
     const node = this.#nodeAt(this.#text.charAt(this.#offset))
     this.#depth -= 1
     return node
@@ -106,14 +106,14 @@ class JsonReader {
     if (first === '[') return this.#array()
     if (first === '"') return scalar(this.#string(), false)
     const plain = this.#match(PLAIN)
-    if (plain === undefined || plain === '') throw this.#problem('a value is expected here')
+    if (plain === undefined || plain === '') throw this.#problem('expected a JSON value')
     return scalar(plain, true)
   }
 
   #object(): YamlNode {
     const entries = new Map<string, YamlItem>()
     for (const start of this.#members('}')) {
-      if (this.#text.charAt(this.#offset) !== '"') throw this.#problem('a key in double quotes is expected here')
+      if (this.#text.charAt(this.#offset) !== '"') throw this.#problem('expected a key in double quotes')
       const name = this.#string()
       this.#space()
       this.#take(':')
@@ -132,7 +132,7 @@ class JsonReader {
     return { kind: 'list', items, tag: undefined }
   }
 
-  /** Moves to the beginning of each member in turn, and yields its position. */
+  /** Advances to the start of each member of an object or array, and yields its position. */
   *#members(end: '}' | ']'): Generator<Point> {
     this.#offset += 1
     this.#space()
@@ -146,12 +146,16 @@ class JsonReader {
       if (this.#text.charAt(this.#offset) === end) break
       this.#take(',')
       this.#space()
-      if (this.#text.charAt(this.#offset) === end) throw this.#problem(`JSON allows no comma before this "${end}"`)
+      if (this.#text.charAt(this.#offset) === end)
+        throw this.#problem(`trailing comma before "${end}" is not allowed in JSON`)
     }
     this.#offset += 1
   }
 
-  /** Searches for the closing quote instead of matching the text, because a value may be megabytes long. */
+  /**
+   * Parses a string. Searches for the closing quote instead of using a regular expression, because a value may be
+   * megabytes long.
+   */
   #string(): string {
     const start = this.#offset
     for (let end = this.#text.indexOf('"', start + 1); end !== -1; end = this.#text.indexOf('"', end + 1)) {
@@ -159,16 +163,15 @@ class JsonReader {
       while (this.#text.charAt(first - 1) === '\\') first -= 1
       if ((end - first) % 2 === 1) continue
       const value = parseJsonText(this.#text.slice(start, end + 1))?.value
-      if (typeof value !== 'string')
-        throw this.#problem('a text holds a line break or an escape that JSON does not have')
+      if (typeof value !== 'string') throw this.#problem('a JSON string contains a line break or an invalid escape')
       this.#offset = end + 1
       return value
     }
-    throw this.#problem('the text that begins here has no closing quote')
+    throw this.#problem('unterminated JSON string: missing closing quote')
   }
 
   #take(sign: string): void {
-    if (this.#text.charAt(this.#offset) !== sign) throw this.#problem(`a "${sign}" is expected here`)
+    if (this.#text.charAt(this.#offset) !== sign) throw this.#problem(`expected "${sign}"`)
     this.#offset += 1
   }
 
@@ -183,7 +186,9 @@ class JsonReader {
     return match
   }
 
-  /** The current line and column. Counts on from the last call, because offsets only grow. */
+  /**
+   * Returns the current line and column. Continues counting from the previous call, because the offset only increases.
+   */
   #point(): Point {
     while (this.#nextBreak < this.#offset) {
       this.#line += 1

@@ -1,5 +1,5 @@
 /**
- * The tree into which YAML and JSON files are parsed. Every entry knows its lines, and scalars stay as they are
+ * The tree that YAML and JSON files are parsed into. Every item records its line numbers, and scalars are kept as
  * written.
  */
 import type { Finding } from './found.ts'
@@ -12,14 +12,14 @@ export interface Span {
 
 export interface YamlItem {
   readonly node: YamlNode
-  /** From the key, or the dash, to the end of the value. */
+  /** The range from the item's key or list dash to the end of its value. */
   readonly span: Span
 }
 
 export interface YamlScalar {
   readonly kind: 'scalar'
   readonly text: string
-  /** Without quotes: it may mean a number, a boolean or nothing. */
+  /** Whether the scalar is unquoted, in which case it may be a number, a boolean or null. */
   readonly isPlain: boolean
   readonly tag: string | undefined
 }
@@ -39,7 +39,7 @@ export interface YamlList {
 export type YamlNode = YamlScalar | YamlMap | YamlList
 
 export interface LocatedOptions {
-  /** The file's name as people know it, for findings. */
+  /** The file name to show in findings. */
   readonly shown: string
   readonly text: string
   readonly findings: Finding[]

@@ -1,10 +1,11 @@
 /**
- * Parses YAML into the tree of `located-tree.ts`: every entry knows its lines, aliases and merges (`<<`) are resolved,
- * and scalars stay as they are written, because what `no` or `012` means depends on the program that reads the file.
+ * Parses YAML into a `located-tree.ts` tree. Every item records its line numbers, and aliases and merges (`<<`) are
+ * resolved. Scalars are kept as written, because the meaning of `no` or `012` depends on the program that reads the
+ * file.
  *
- * Invariants: the work is bounded for every text: depth is checked before the parser recurses, and size counts every
- * alias in full. A document that is not well formed gives only a finding. Findings name places and never quote the
- * text. What an alias or a merge brings in has the lines of its original.
+ * Invariants: the work is bounded for any input, because the depth is checked before the parser recurses and every
+ * alias counts towards the size limit in full. A malformed document produces only a finding. Findings give locations
+ * and never quote the text. Items that come from an alias or a merge have the line numbers of the original.
  */
 import {
   Composer,
@@ -28,16 +29,17 @@ import { encodingErrorOf } from './encoding-errors.ts'
 
 export interface LocatedYamlOptions extends LocatedOptions {
   /**
-   * Whether a key may stand without a colon. Compose files have such keys for variables that are passed on from the
-   * environment. Elsewhere they are findings and not in the tree: mostly they are the rest of a value that has a comma.
+   * Whether to allow keys without a colon. Compose files use them for variables that are passed through from the
+   * environment. If false, such keys are omitted and reported, because they are usually the rest of a value that
+   * contains a comma.
    */
   readonly hasNamesAlone?: boolean
 }
 
-/** The most values that aliases may add. All others are bounded by the size of the file. */
+/** The maximum number of values that aliases may add. The number of other values is bounded by the file size. */
 const MAX_ADDED = 100_000
 
-/** Returns the documents of the text. One that cannot be read is missing, and a finding says why. */
+/** Returns the YAML documents in the text. A document that cannot be parsed is omitted and reported as a finding. */
 export function readLocatedYaml({
   shown,
   text,
@@ -51,29 +53,31 @@ export function readLocatedYaml({
   }
   const lines = new LineCounter()
   const { tokens, beginnings } = parse(text, lines)
-  const finding = (offset: number, code: Finding['code'], said: string, hint: string): Finding => {
+  const finding = (offset: number, code: Finding['code'], message: string, hint: string): Finding => {
     const { line, col } = lines.linePos(offset)
-    return { severity: 'error', code, where: `${shown}:${line}:${col}`, id: undefined, text: said, hint }
+    return { severity: 'error', code, where: `${shown}:${line}:${col}`, id: undefined, text: message, hint }
   }
   const deep = tooDeep(tokens)
   if (deep !== undefined) {
-    findings.push(finding(deep, 'import-yaml-size', `this is nested deeper than ${DEEPEST} levels`, FLATTEN))
+    findings.push(finding(deep, 'import-yaml-size', `the YAML is nested more than ${DEEPEST} levels deep`, FLATTEN))
     return []
   }
   return compose(tokens).flatMap((document) => {
     const [error] = document.errors
     if (error !== undefined) {
       const odd = noBreakSpace(text)
-      const said = odd === undefined ? (PROBLEMS[error.code] ?? 'the YAML is not well formed here') : NO_BREAK_SPACE
-      findings.push(finding(odd ?? error.pos[0], 'import-yaml', said, 'correct it; nothing of this document was read'))
+      const message = odd === undefined ? (PROBLEMS[error.code] ?? 'invalid YAML syntax') : NO_BREAK_SPACE
+      findings.push(
+        finding(odd ?? error.pos[0], 'import-yaml', message, 'fix the YAML; the whole document was skipped'),
+      )
       return []
     }
     const tree = new Tree(lines, hasNamesAlone, beginnings)
     try {
       const node = tree.root(document)
       for (const { offset, first } of tree.duplicates) {
-        const said = `this key is written twice in its mapping; the first is in line ${first}, and this one is used`
-        findings.push(finding(offset, 'import-duplicate-key', said, 'remove one of the two'))
+        const message = `duplicate key in this mapping (first used on line ${first}); the later value is used`
+        findings.push(finding(offset, 'import-duplicate-key', message, 'remove one of the two keys'))
       }
       for (const offset of tree.namesAlone) findings.push(finding(offset, 'import-yaml', NO_COLON, QUOTE))
       return [node]
@@ -85,25 +89,25 @@ export function readLocatedYaml({
   })
 }
 
-/** An export of 100,000 connections has fewer. */
+/** The maximum number of lines in a YAML file. Even an export of 100,000 connections has fewer. */
 const MAX_LINES = 1_000_000
 
 function tooLong(shown: string, text: string): Finding | undefined {
   let count = 0
   for (let at = text.indexOf('\n'); at !== -1; at = text.indexOf('\n', at + 1)) count += 1
   if (count <= MAX_LINES) return undefined
-  const said = `it has more than ${MAX_LINES} lines of YAML; nothing of it was read`
-  const hint = 'split it into several files'
-  return { severity: 'error', code: 'import-yaml-size', where: shown, id: undefined, text: said, hint }
+  const message = `the file was skipped, because it has more than ${MAX_LINES} lines of YAML`
+  const hint = 'split the file into smaller files'
+  return { severity: 'error', code: 'import-yaml-size', where: shown, id: undefined, text: message, hint }
 }
 
 function compose(tokens: readonly CST.Token[]): Document.Parsed[] {
-  // `failsafe`: every scalar is text.
+  // The `failsafe` schema parses every scalar as a string.
   const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, prettyErrors: false, keepSourceTokens: true })
   return [...composer.compose(tokens)]
 }
 
-/** The first entries of a long mapping, or the first items of a long list, whose tokens are gone already. */
+/** The leading items of a long mapping or list. They are already converted to nodes, and their tokens are discarded. */
 interface Beginning {
   readonly entries: Map<string, YamlItem>
   readonly items: YamlItem[]
@@ -113,19 +117,20 @@ interface Beginning {
 type Beginnings = Map<CST.Token | undefined, Beginning>
 type Block = CST.BlockMap | CST.BlockSequence
 
-/** How many items of a mapping or list are turned into nodes at once. */
+/** The number of mapping or list items that are converted to nodes at a time. */
 const BATCH = 100
 
 /**
- * The library's tokens need over a hundred times the memory of their text. So long mappings and lists are turned into
- * nodes batch by batch while the parser is still in them, and only the tokens of their last items are returned.
+ * Tokenizes the text. The library's tokens need over 100 times as much memory as the text, so long mappings and lists
+ * are converted to nodes in batches during parsing. Only the tokens of their last items are returned.
  */
 function parse(text: string, lines: LineCounter): { readonly tokens: CST.Token[]; readonly beginnings: Beginnings } {
   const parser = new Parser(lines.addNewLine)
   const tokens: CST.Token[] = []
   const beginnings: Beginnings = new Map()
   const keptWhole = new Set<Block>()
-  // A directive changes what tags mean, and a batch would not know it.
+  // Do not batch if the text has a directive, because a directive changes what tags mean and a batch is parsed without
+  // it.
   const hasDirective = /^%(?:TAG|YAML)/m.test(text)
   lines.addNewLine(0)
   for (const lexeme of new Lexer().lex(text)) {
@@ -141,7 +146,10 @@ function parse(text: string, lines: LineCounter): { readonly tokens: CST.Token[]
   return { tokens: [...tokens, ...parser.end()], beginnings }
 }
 
-/** False where the batch has a fault, an anchor, an alias or a merge: these are read with the whole document. */
+/**
+ * Converts the first `BATCH` items of a block to nodes. Returns false if they contain an error, an anchor, an alias or
+ * a merge, which must be parsed with the whole document.
+ */
 function takeBatch(block: Block, depth: number, lines: LineCounter, beginnings: Beginnings): boolean {
   const value = { ...block }
   value.items = block.items.slice(0, BATCH)
@@ -165,23 +173,26 @@ function takeBatch(block: Block, depth: number, lines: LineCounter, beginnings: 
   return true
 }
 
-const NO_BREAK_SPACE = 'this is a no-break space instead of a normal one; to YAML it is a letter'
-const NO_COLON = 'no colon follows this key, which is passed over'
-const QUOTE = 'inside of { } a text with a comma in it needs quotes'
-const FLATTEN = 'no file that people write needs that; nothing of it was read'
+const NO_BREAK_SPACE = 'found a no-break space, which YAML does not treat as whitespace'
+const NO_COLON = 'key ignored, because no colon follows it'
+const QUOTE = 'quote any value inside { } that contains a comma'
+const FLATTEN = 'simplify the YAML; the whole document was skipped'
 
-/** What is wrong, by the parser's code. The parser's own messages quote the text. */
+/**
+ * The message for each of the parser's error codes. The parser's own messages are not used, because they quote the
+ * text.
+ */
 const PROBLEMS: Readonly<Record<string, string>> = {
-  BAD_ALIAS: 'an alias names no anchor, or is not allowed here',
-  BAD_INDENT: 'the indentation is wrong here',
-  BLOCK_AS_IMPLICIT_KEY: 'this is a key of several lines; is a colon or a line break missing above?',
-  MISSING_CHAR: 'a closing quote, bracket or comma is missing here',
-  MULTILINE_IMPLICIT_KEY: 'a key runs over several lines here; is a colon missing?',
+  BAD_ALIAS: 'this YAML alias has no anchor or is not allowed here',
+  BAD_INDENT: 'wrong indentation',
+  BLOCK_AS_IMPLICIT_KEY: 'unexpected multi-line key; check for a missing colon or line break above',
+  MISSING_CHAR: 'missing closing quote, bracket or comma',
+  MULTILINE_IMPLICIT_KEY: 'a key spans several lines; check for a missing colon',
   TAB_AS_INDENT: 'this line is indented with a tab, and YAML allows only spaces',
-  UNEXPECTED_TOKEN: 'YAML does not allow this here; does a text need quotes?',
+  UNEXPECTED_TOKEN: 'unexpected YAML token; check whether the value needs quotes',
 }
 
-/** Ends the recursion. It is caught in this file. */
+/** Thrown to abort the recursive tree builder. Never leaves this file. */
 class YamlProblem extends Error {
   readonly code: 'import-yaml' | 'import-yaml-size'
   readonly offset: number
@@ -195,7 +206,10 @@ class YamlProblem extends Error {
   }
 }
 
-/** The offset at which tokens are nested too deep. Found without recursion, before the composer, which recurses. */
+/**
+ * Returns the offset at which the tokens are nested too deeply, if any. It is iterative, so it can safely run before
+ * the recursive composer.
+ */
 function tooDeep(tokens: readonly CST.Token[], from = 0): number | undefined {
   let level: CST.Token[] = tokens.flatMap((token) => (token.type === 'document' && token.value ? [token.value] : []))
   for (let depth = from; level.length > 0; depth += 1) {
@@ -209,7 +223,7 @@ function tooDeep(tokens: readonly CST.Token[], from = 0): number | undefined {
   return undefined
 }
 
-/** A node, and how many nodes it has with every alias written out. */
+/** A node, and its total node count with all aliases expanded. */
 interface Sized {
   readonly node: YamlNode
   readonly size: number
@@ -235,7 +249,10 @@ class Tree {
     return this.#read(contents).node
   }
 
-  /** Reads a part of a document. Undefined where it has a finding, or its meaning depends on the other parts. */
+  /**
+   * Reads part of a document on its own. Returns undefined if the part has a problem or depends on the rest of the
+   * document.
+   */
   alone({ contents }: Document.Parsed): Sized | undefined {
     try {
       const read = this.#read(contents)
@@ -271,12 +288,19 @@ class Tree {
     if (anchored !== undefined && anchored !== 'open') {
       this.#added += anchored.size
       if (this.#added <= MAX_ADDED) return anchored
-      const said = `the aliases of this document stand for more than ${MAX_ADDED} values`
-      throw new YamlProblem('import-yaml-size', offset, said, FLATTEN)
+      const message = `the aliases in this document expand to more than ${MAX_ADDED} values`
+      throw new YamlProblem('import-yaml-size', offset, message, FLATTEN)
     }
-    const said =
-      anchored === 'open' ? 'an alias is inside the value that it refers to' : 'an alias names no anchor above it'
-    throw new YamlProblem('import-yaml', offset, said, 'write it out; nothing of this document was read')
+    const message =
+      anchored === 'open'
+        ? 'a YAML alias refers to a value that contains the alias itself'
+        : 'a YAML alias refers to an anchor that is not defined above it'
+    throw new YamlProblem(
+      'import-yaml',
+      offset,
+      message,
+      'replace the alias with its value; the whole document was skipped',
+    )
   }
 
   #list(source: YAMLSeq): Sized {
@@ -315,7 +339,7 @@ class Tree {
       if (first !== undefined) this.duplicates.push({ offset, first: first.span.line })
       entries.set(name, { node: read.node, span: this.#span(offset, endOf(value) ?? endOf(key) ?? offset) })
     }
-    // The mapping's own keys win, then those of the mapping that is merged first.
+    // Precedence: the mapping's own keys win, then the merged mappings in order.
     for (const { entries: more } of merged) {
       for (const [name, item] of more) if (!entries.has(name)) entries.set(name, item)
     }
@@ -325,24 +349,29 @@ class Tree {
   #key(key: unknown): string {
     const { node } = this.#read(key)
     if (node.kind === 'scalar') return node.text
-    throw new YamlProblem('import-yaml', offsetOf(key), 'this key is no text', 'write a name as key')
+    throw new YamlProblem('import-yaml', offsetOf(key), 'a key must be a string', 'use a plain name as the key')
   }
 
   #mergeable(node: YamlNode, offset: number): readonly YamlMap[] {
     if (node.kind === 'map') return [node]
     if (node.kind === 'list') return node.items.flatMap((item) => this.#mergeable(item.node, offset))
-    throw new YamlProblem('import-yaml', offset, 'what is merged here is no mapping', 'name the anchor of a mapping')
+    throw new YamlProblem(
+      'import-yaml',
+      offset,
+      'only mappings can be merged with <<',
+      'refer to the anchor of a mapping',
+    )
   }
 
   #span(start: number, end: number): Span {
     const { line, col } = this.#lines.linePos(start)
-    // The end is behind the last character, which may be the line break.
+    // `end` is exclusive, and the last character may be a line break, so use the line of `end - 1`.
     const last = this.#lines.linePos(Math.max(start, end - 1)).line
     return { line, column: col, lastLine: last }
   }
 }
 
-/** Where each item of a block list begins; a flow list has no dashes. */
+/** Returns the offset of each item's dash in a block list. Returns an empty array for a flow list. */
 function dashesOf({ srcToken: token }: YAMLSeq): readonly (number | undefined)[] {
   if (token?.type !== 'block-seq') return []
   return token.items.map(({ start }) => start.find(({ type }) => type === 'seq-item-ind')?.offset)
@@ -351,7 +380,8 @@ function dashesOf({ srcToken: token }: YAMLSeq): readonly (number | undefined)[]
 const NOTHING: YamlNode = { kind: 'scalar', text: '', isPlain: true, tag: undefined }
 
 /**
- * Whether the key `<<` means a merge. In quotes it is a plain name, unless it has the tag that go-yaml and yq write.
+ * Checks whether a `<<` key is a merge key. A quoted `<<` is an ordinary key, unless it has the merge tag that go-yaml
+ * and yq write.
  */
 function isMergeKey(key: unknown): boolean {
   if (!isScalar(key)) return false
@@ -375,8 +405,8 @@ const BASED = /^0(?:o[0-7]+|x[\da-fA-F]+)$/
 const FLOAT = /^(?<sign>[-+]?)(?<body>(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?)$/
 
 /**
- * What a plain scalar means by the core schema of YAML 1.2, as JSON text that keeps every digit; undefined where it is
- * text. Infinities and NaN are written as Python's `json` writes them.
+ * Resolves an unquoted scalar with the YAML 1.2 core schema, and returns it as JSON with every digit preserved. Returns
+ * undefined for a string. Infinity and NaN are written as Python's `json` module writes them.
  */
 export function yamlPlain(text: string): string | undefined {
   if (/^(?:~|null|Null|NULL|)$/.test(text)) return 'null'
@@ -394,7 +424,7 @@ function minus(sign: string | undefined): string {
   return sign === '-' ? '-' : ''
 }
 
-/** JSON wants a digit on both sides of the point, and no zeros before. */
+/** Rewrites a float for JSON, which requires a digit on both sides of the decimal point and forbids leading zeros. */
 function jsonFloat(body: string): string {
   const [whole, rest] = splitAt(body, body.search(/[.eE]/))
   const digits = whole.replace(/^0+(?=\d)/, '')

@@ -1,21 +1,25 @@
 /**
- * Reads a project map (`project-map.ts`) that is a table: text with commas, semicolons (which spreadsheets write where
- * the comma is the decimal sign) or tabs (their "Unicode text"). Two columns count. A header line may say which two.
+ * Parses a project map (see `project-map.ts`) in table form. The separator may be a comma, a semicolon (which
+ * spreadsheets use in locales with a decimal comma) or a tab (their "Unicode text" export). Only two columns are used,
+ * and a header row may identify them.
  *
- * Invariant: this file only picks two cells of each row, and leaves out empty rows and titles above the header.
- * `project-map.ts` checks the cells.
+ * Invariant: this file only extracts two cells from each row, and skips empty rows and titles above the header.
+ * `project-map.ts` validates the cells.
  */
 import { isProjectName } from '../../hub/index.ts'
 
 export interface MapRow {
   readonly pattern: string
-  /** Undefined where the row has no such cell. */
+  /** Undefined if the row has no project cell. */
   readonly project: string | undefined
-  /** From 1. */
+  /** The 1-based line number. */
   readonly line: number
 }
 
-/** Whether the file is a table. The ending of its name decides, else whether every line looks like a row. */
+/**
+ * Checks whether the file is a table. Uses the file extension if it is a known one, and otherwise checks that every
+ * line looks like a row.
+ */
 export function isTable(name: string, text: string): boolean {
   if (/\.(?:csv|tsv)$/i.test(name)) return true
   if (/\.(?:ya?ml|json)$/i.test(name)) return false
@@ -27,7 +31,8 @@ export function mapRows(text: string): MapRow[] {
   const filled = recordsOf(linesOf(text)).filter(({ written }) => isRow(written))
   const heads = filled.slice(0, MAX_TITLES + 1).map(({ written }) => headOf(cellsOf(written, separatorOf(written))))
   const found = heads.findIndex((head) => head !== undefined)
-  // What stands above a header is a title, unless it could be a rule: a rule is never dropped.
+  // Rows above the header are titles. If one of them could be a rule, assume that there is no header, so that no rule
+  // is dropped.
   const at = found > 0 && filled.slice(0, found).some(({ written }) => isRule(written)) ? -1 : found
   const separator = separatorOf(filled[Math.max(at, 0)]?.written ?? '')
   const { pattern, project } = heads[at] ?? { pattern: 0, project: 1 }
@@ -37,7 +42,7 @@ export function mapRows(text: string): MapRow[] {
   })
 }
 
-/** Rows that may stand above the header. */
+/** The maximum number of title rows above the header. */
 const MAX_TITLES = 10
 
 function separatorOf(line: string): string {
@@ -54,7 +59,7 @@ interface WrittenRow {
   readonly line: number
 }
 
-/** Joins the lines of a row in which a cell in quotes, such as a note, has line breaks. */
+/** Groups lines into rows. A row spans several lines if a quoted cell, such as a note, contains line breaks. */
 function recordsOf(lines: readonly string[]): WrittenRow[] {
   const rows: WrittenRow[] = []
   for (let at = 0; at < lines.length; at += 1) {
@@ -65,7 +70,10 @@ function recordsOf(lines: readonly string[]): WrittenRow[] {
   return rows
 }
 
-/** A quote that does not close at the end of a cell joins nothing, so that it cannot swallow the rules below it. */
+/**
+ * Returns the index of the last line of the row that starts at `first`. A quote that does not close at the end of a
+ * cell is ignored, so that it cannot swallow the rules below it.
+ */
 function lastLineOf(lines: readonly string[], first: number): number {
   const bare = (at: number): string => (lines[at] ?? '').replaceAll('""', '')
   const isOdd = (at: number): boolean => bare(at).split('"').length % 2 === 0
@@ -75,17 +83,23 @@ function lastLineOf(lines: readonly string[], first: number): number {
   return /^[^"]*"(?:$|[,;\t])/.test(bare(last)) ? last : first
 }
 
-/** Spreadsheets on a Mac may end lines in CR alone, and `sep=;` in front tells Excel the separator. */
+/**
+ * Splits the text into lines. Accepts the bare CR that Mac spreadsheets may write, and drops a leading `sep=;`, which
+ * is Excel's separator hint.
+ */
 function linesOf(text: string): string[] {
   return text.replace(/^sep=.(?=[\r\n])/i, '').split(/\r\n?|\n/)
 }
 
-/** Whether a line says something. Spreadsheets write bare separators for rows that were emptied. */
+/**
+ * Checks whether a line has content. Comments do not, and neither do the bare separators that spreadsheets write for
+ * cleared rows.
+ */
 function isRow(line: string): boolean {
   return /[^\s,;"]/.test(line) && !/^\s*#/.test(line)
 }
 
-/** The cells of a line, without quotes: no id and no project has one in its name. */
+/** Splits a line into cells. All quotes are removed, because ids and project names cannot contain them. */
 function cellsOf(line: string, separator: string): string[] {
   const cells: string[] = []
   let cell = ''
@@ -111,14 +125,14 @@ interface Columns {
 }
 
 /**
- * The columns that a header line names. Undefined where the row is no header: an id may go to a project that is
- * called `project`.
+ * Returns the column indexes that a header row defines, or undefined if the row is not a header. A `project` cell alone
+ * does not prove a header, because a project may be called `project`.
  */
 function headOf(cells: readonly string[]): Columns | undefined {
   const project = cells.findIndex((cell) => /^projects?$/i.test(cell))
   if (project === -1) return undefined
   const pattern = cells.findIndex((cell) => OBJECTS.test(cell))
   if (pattern !== -1) return { pattern, project }
-  // With capitals it is a header, because no project has capitals in its name.
+  // `Project` with a capital letter must be a header, because project names are lower case.
   return /[A-Z]/.test(cells[project] ?? '') ? { pattern: project === 0 ? 1 : 0, project } : undefined
 }

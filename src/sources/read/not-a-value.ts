@@ -1,6 +1,6 @@
 /**
- * Refuses ciphertext and the references of deployment tools (`airflow/detect/secret-references.ts`). Airflow asks Vault first, so an
- * entry with such a text would hide the real value that the tool supplies. Pure.
+ * Rejects ciphertext and the secret references of deployment tools (see `airflow/detect/secret-references.ts`). Airflow
+ * checks Vault first, so importing such a placeholder would hide the real value that the tool supplies. Pure.
  */
 import { findStandIn, isSecretName, type StandIn, TEMPLATE, VARIABLE_REFERENCE } from '../../airflow/detect/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -13,18 +13,22 @@ export interface NotAValue {
 }
 
 export function notAValue({ what, hint }: StandIn): NotAValue {
-  return { code: 'import-not-a-value', text: `it contains ${what} instead of the real value; it is not imported`, hint }
+  return {
+    code: 'import-not-a-value',
+    text: `not imported, because the entry contains ${what} instead of the real value`,
+    hint,
+  }
 }
 
 export function notAValueFinding(standIn: StandIn, id: string | undefined, where: string): Finding {
-  // SOPS encrypts the names in a list too.
+  // Omit an id that is itself a placeholder, because SOPS also encrypts the names in a list.
   const name = id === undefined || findStandIn(id) !== undefined ? undefined : id
   return { severity: 'error', where, id: name, ...notAValue(standIn) }
 }
 
 /**
- * Looks in every field. Airflow's database and another Vault are exempt: no tool stands between them and a task, so
- * their text is the value that the task gets.
+ * Returns the first ciphertext or reference in any field of an entry. Entries from Airflow's database or another Vault
+ * are exempt, because no tool rewrites their values before a task gets them.
  */
 export function standInOf(found: FoundEntry): StandIn | undefined {
   const { id, data, origin } = found
@@ -35,9 +39,10 @@ export function standInOf(found: FoundEntry): StandIn | undefined {
 }
 
 /**
- * `${NAME}` and `{{ … }}` also occur in real values: in a shell script, or in Jinja that Airflow renders. So they count
- * only as a whole field, and `${NAME}` anywhere in Kubernetes files, which are often passed through envsubst. An
- * export in JSON is usually Airflow's own, and has the text that tasks get.
+ * Detects an unresolved `${NAME}` or `{{ … }}`. Both also occur in real values, such as shell scripts or Jinja that
+ * Airflow renders, so they count only if they are the whole field. In Kubernetes files, which often go through
+ * envsubst, `${NAME}` counts anywhere. JSON exports are exempt, because they usually come from Airflow and contain the
+ * values that tasks get.
  */
 function placeholderOf({ kind, id, data, origin }: FoundEntry): StandIn | undefined {
   if (origin.source === 'airflow-export' && !('file' in origin.place && /\.ya?ml$/.test(origin.place.file)))

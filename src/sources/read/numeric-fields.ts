@@ -1,6 +1,6 @@
 /**
- * Turns numbers in the text fields of a connection into strings: `login: 12345`, or `schema: 0` for Redis. Airflow 2.11
- * and 3.3 accept these, and their database stores them as strings. They do not accept a number as the password.
+ * Converts numbers in a connection's string fields to strings, such as `login: 12345`, or `schema: 0` for Redis.
+ * Airflow 2.11 and 3.3 accept such numbers and store them as strings. They do not accept a number as the password.
  */
 import { parseJsonText } from '../../airflow/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -15,7 +15,7 @@ export function quoteNumbers(json: Sensitive<string>): {
   readonly notes: readonly Note[]
 } {
   const text = json.reveal()
-  // The tree has every digit of a long number, which `JSON.parse` rounds.
+  // Use the located tree, because it preserves every digit of a long number, whereas `JSON.parse` would round it.
   const tree = parseJsonText(text) === undefined ? undefined : readLocatedJson({ shown: '', text, findings: [] })
   if (tree?.kind !== 'map') return { json, notes: [] }
   const entries = new Map(tree.entries)
@@ -26,13 +26,13 @@ export function quoteNumbers(json: Sensitive<string>): {
     entries.set(field, { ...item, node: { ...item.node, text: pythonText(item.node.text), isPlain: false } })
     notes.push({
       kind: 'normalised',
-      text: `its ${field} is a number and is stored as a string; quote it in the source to keep leading or trailing zeros`,
+      text: `the ${field} is a number and is stored as a string; quote it in the source to keep leading or trailing zeros`,
     })
   }
   return { json: notes.length === 0 ? json : sensitive(compactJson({ ...tree, entries }, jsonPlain)), notes }
 }
 
-/** Python's `str` of a JSON number: `10.50` is `10.5`, and `1e3` is `1000.0`. */
+/** Formats a JSON number like Python's `str`: `10.50` becomes `10.5`, and `1e3` becomes `1000.0`. */
 function pythonText(number: string): string {
   if (/^-?\d+$/.test(number)) return number
   const text = String(Number(number))

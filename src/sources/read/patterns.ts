@@ -1,9 +1,10 @@
 /**
- * Patterns for ids: `*` is any text, `?` one character, all else means itself, case included. `variable:report_*` is
- * for variables alone; the kinds are connection, variable, secret and name.
+ * Case-sensitive glob patterns for ids: `*` matches any text, `?` matches one character, and everything else is
+ * literal. A prefix limits a pattern to one kind, as in `variable:report_*`. The kinds are connection, variable, secret
+ * and name.
  *
- * No id may hold a colon, so a kind in front cannot be mistaken for a part of the id. Matching uses no regular
- * expression: a pattern with many stars takes at most as many steps as its length times that of the id.
+ * Ids cannot contain a colon, so the prefix is unambiguous. Matching does not use regular expressions, so even a
+ * pattern with many stars takes at most pattern length × id length steps.
  */
 import type { FoundEntry } from './found.ts'
 
@@ -16,18 +17,21 @@ export function matches(pattern: string, id: string, kind: FoundKind): boolean {
   return (only === undefined || only === kind) && matchesText(text, id)
 }
 
-/** Whether the pattern means one id: it has no `*` and no `?`. */
+/** Checks whether a pattern is a literal id, with no `*` or `?`. */
 export function isExact(pattern: string): boolean {
   return !/[*?]/.test(pattern)
 }
 
-/** Splits `variable:report_*` into the kind in front (`only`), if there is one, and the rest. */
+/** Splits a pattern such as `variable:report_*` into its optional kind prefix (`only`) and the rest. */
 export function splitPattern(pattern: string): { readonly only: FoundKind | undefined; readonly text: string } {
   const only = KINDS.find((kind) => pattern.startsWith(`${kind}:`))
   return { only, text: only === undefined ? pattern : pattern.slice(only.length + 1) }
 }
 
-/** On a mismatch the last star takes one character more: earlier stars never have to be tried again. */
+/**
+ * Matches a glob pattern. On a mismatch, only the most recent `*` consumes one more character, so earlier stars are
+ * never retried.
+ */
 export function matchesText(pattern: string, text: string): boolean {
   let at = 0
   let patternAt = 0

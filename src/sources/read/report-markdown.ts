@@ -1,15 +1,14 @@
 /**
- * Writes the report of an import as Markdown, to be kept beside the hub or put into a ticket. It is complete, with one
- * table for each group.
+ * Renders the import report as Markdown, for storing with the hub or attaching to a ticket. It has one table for each
+ * group and is never truncated.
  *
- * Invariant: it shows no value, like `report-text.ts`. Text that came from a source is shown as it is and cannot become
- * markup.
+ * Invariant: like `report-text.ts`, it never shows a value. Text from a source is escaped, so it cannot become markup.
  */
 import { countsText, digits, reportGroups } from './report-rows.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { ImportReport } from './report.ts'
 
-/** With a line break at the end. */
+/** Returns the report as Markdown, ending with a newline. */
 export function renderReportMarkdown(report: ImportReport): string {
   const sources = report.sources.map(({ label, facts, found }) => {
     return `- ${[label, ...facts, `${digits(found)} found`].map(escaped).join(', ')}`
@@ -28,7 +27,7 @@ export function renderReportMarkdown(report: ImportReport): string {
   return ['# Import', '', ...sources, '', escaped(countsText(report.counts)), ...groups, ''].join('\n')
 }
 
-/** Everything that Markdown, or HTML inside of it, would take for markup. */
+/** Escapes every character that Markdown or inline HTML could treat as markup. */
 function escaped(text: string): string {
   return visible(text)
     .replaceAll(/[\\`*_{}[\]<>#|~!&]/g, String.raw`\$&`)

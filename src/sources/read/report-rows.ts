@@ -1,9 +1,9 @@
 /**
- * Turns the report of an import into groups of rows, the most important group first. `report-text.ts` and
- * `report-markdown.ts` decide how the rows look.
+ * Arranges the import report in groups of rows, most important group first. `report-text.ts` and `report-markdown.ts`
+ * format the rows.
  *
- * Nothing is said twice: an object that is refused or in collision is listed among the errors, and not among those that
- * are left out.
+ * Nothing is listed twice: an entry that is rejected or has a conflict appears under the errors, not under the skipped
+ * entries.
  */
 import type { Finding } from './found.ts'
 import type { ImportReport, ReportCounts } from './report.ts'
@@ -11,13 +11,13 @@ import { LEFT_OUT_REASONS, type LeftOutReason } from './selection.ts'
 import { abridged } from '../../base/text/plural.ts'
 
 export interface ReportRow {
-  /** `connection`, `variable`, ...; empty where the id says it all. */
+  /** The kind of entry, such as `connection` or `variable`. Empty if the id is enough. */
   readonly kind: string
   readonly id: string
   readonly text: string
-  /** A remark behind the text. */
+  /** A remark that is shown after `text`. */
   readonly note: string
-  /** Further lines below the row. */
+  /** Additional lines that are shown under the row. */
   readonly below: readonly string[]
 }
 
@@ -28,13 +28,13 @@ export interface ReportGroup {
   readonly rows: readonly ReportRow[]
 }
 
-/** Groups that have nothing in them are left out. */
+/** Returns the groups of the report, omitting empty ones. */
 export function reportGroups(report: ImportReport): ReportGroup[] {
   const groups: readonly ReportGroup[] = [
     { sign: 'x', tone: 'bad', title: 'errors', rows: findingRows(report, 'error') },
     { sign: '!', tone: 'warn', title: 'warnings', rows: findingRows(report, 'warning') },
-    { sign: '!', tone: 'warn', title: 'several values, one of them preferred', rows: decidedRows(report) },
-    { sign: '=', tone: 'warn', title: 'the same value under several names', rows: duplicateRows(report) },
+    { sign: '!', tone: 'warn', title: 'conflicts resolved with --prefer', rows: decidedRows(report) },
+    { sign: '=', tone: 'warn', title: 'same value under several names', rows: duplicateRows(report) },
     { sign: '+', tone: 'good', title: 'to import', rows: entryRows(report) },
     ...Object.entries(LEFT_OUT_TITLES).map(
       ([reason, title]): ReportGroup => ({ sign: '-', tone: 'dim', title, rows: leftOutRows(report, reason) }),
@@ -43,35 +43,41 @@ export function reportGroups(report: ImportReport): ReportGroup[] {
   return groups.filter(({ rows }) => rows.length > 0)
 }
 
-/** Titles for what was left out. The other reasons are among the errors, warnings and collisions. */
+/**
+ * The titles of the groups of skipped entries. Entries skipped for other reasons appear under errors, warnings or
+ * conflicts.
+ */
 const LEFT_OUT_TITLES: Readonly<Partial<Record<LeftOutReason, string>>> = {
-  declared: 'left out: plenum.yaml says where the value comes from',
-  'name-class': 'left out: environment variables of another class',
-  default: "left out: Airflow's own default connections, never edited",
-  'not-asked': 'left out: not asked for',
+  declared: 'skipped: plenum.yaml declares another source for the value',
+  'name-class': 'skipped: environment variables excluded by --names or --class',
+  default: "skipped: Airflow's unmodified default connections",
+  'not-asked': 'skipped: excluded by --only or --except',
 }
 
 const LEFT_OUT_LABELS: Readonly<Record<LeftOutReason, string>> = {
-  'not-asked': 'not asked for',
-  default: 'default and never edited',
-  'name-class': 'of another class',
+  'not-asked': 'not selected',
+  default: 'unmodified default',
+  'name-class': 'excluded by --names or --class',
   declared: 'declared with another source',
-  'not-preferred': 'not preferred',
-  'by-service': 'with a value for each service',
-  collision: 'in collision',
-  refused: 'refused',
+  'not-preferred': 'overridden by --prefer',
+  'by-service': 'with different values per service',
+  collision: 'in conflict',
+  refused: 'rejected',
 }
 
-/** `1,012 found: 1,000 become 998 entries; left out: 12 (10 not asked for, 2 in collision); 1 error`. */
+/**
+ * Returns the summary line, such as `1,012 found: 1,000 become 998 entries; skipped: 12 (10 not selected, 2 in
+ * conflict); 1 error`.
+ */
 export function countsText({ found, taken, entries, leftOut, errors, warnings, otherFindings }: ReportCounts): string {
   const reasons = LEFT_OUT_REASONS.filter((reason) => leftOut[reason] > 0)
   const total = reasons.reduce((sum, reason) => sum + leftOut[reason], 0)
   const named = reasons.map((reason) => `${digits(leftOut[reason])} ${LEFT_OUT_LABELS[reason]}`).join(', ')
   const parts = [
     `${digits(found)} found: ${digits(taken)} ${taken === 1 ? 'becomes' : 'become'} ${digits(entries)} ${entries === 1 ? 'entry' : 'entries'}`,
-    total === 0 ? '' : `left out: ${digits(total)} (${named})`,
+    total === 0 ? '' : `skipped: ${digits(total)} (${named})`,
     [counted(errors, 'error'), counted(warnings, 'warning')].filter((text) => text !== '').join(', '),
-    otherFindings === 0 ? '' : `${counted(otherFindings, 'finding')} about what was not asked for`,
+    otherFindings === 0 ? '' : `${counted(otherFindings, 'finding')} about entries that were not selected`,
   ]
   return parts.filter((text) => text !== '').join('; ')
 }
@@ -93,7 +99,13 @@ function decidedRows({ collisions }: ImportReport): ReportRow[] {
   return collisions
     .filter(({ decided }) => decided !== undefined)
     .map(({ object, ids, where, decided }) => {
-      return { kind: object, id: ids.join(', '), text: `${decided} is used`, note: placesText(where), below: [] }
+      return {
+        kind: object,
+        id: ids.join(', '),
+        text: `using the value from ${decided}`,
+        note: placesText(where),
+        below: [],
+      }
     })
 }
 
@@ -112,12 +124,12 @@ function leftOutRows({ leftOut }: ImportReport, wanted: string): ReportRow[] {
     .filter(({ reason }) => reason === wanted)
     .map(({ kind, id, where, reason, text, hint }) => {
       const note = hint === undefined ? where : `${where}; ${hint}`
-      // For other reasons the title says it.
+      // Only `name-class` rows need a text, because the group title already explains the other reasons.
       return { kind, id, text: reason === 'name-class' ? text : '', note, below: [] }
     })
 }
 
-/** Places named on one line. */
+/** The maximum number of locations to list on one line. */
 const MAX_PLACES = 3
 
 function placesText(where: readonly string[]): string {

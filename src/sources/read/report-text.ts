@@ -1,16 +1,16 @@
 /**
- * Writes the report of an import for the terminal: the sources, then group by group a line for each object, then one
- * line with the totals.
+ * Renders the import report for the terminal: the sources, then each group with one line per entry, then a summary
+ * line.
  *
- * Invariant: no value is shown, because a report holds none. Text that came from a source (ids, places) cannot steer
- * the terminal. Each long group is cut by itself, so that a thousand new entries never push an error out of sight.
+ * Invariant: no value is shown, because the report contains none. Text from a source (ids, locations) cannot inject
+ * terminal control sequences. Each group is truncated separately, so a thousand new entries never hide an error.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { countsText, digits, reportGroups, type ReportGroup } from './report-rows.ts'
 import type { ImportReport } from './report.ts'
 import { table } from '../../base/text/table.ts'
 
-/** Colours, or functions that return their text as it is. */
+/** Functions that colour text, or return it unchanged if colour is off. */
 export interface ReportPaint {
   readonly good: (text: string) => string
   readonly bad: (text: string) => string
@@ -21,9 +21,9 @@ export interface ReportPaint {
 
 export interface RenderReportOptions {
   readonly paint: ReportPaint
-  /** Cut nothing. */
+  /** Whether to show all rows instead of truncating long groups. */
   readonly all: boolean
-  /** The most rows of one group, unless `all` is set. Default 40. */
+  /** The maximum number of rows per group, unless `all` is set. Default 40. */
   readonly most?: number | undefined
 }
 
@@ -32,7 +32,7 @@ const WIDEST_ID = 48
 const WIDEST_TEXT = 32
 const KIND_WIDTH = '  + connection'.length
 
-/** Without a line break at the end. */
+/** Returns the report as terminal text, without a trailing newline. */
 export function renderReport(report: ImportReport, options: RenderReportOptions): string {
   const { paint, all, most = MAX_ROWS } = options
   const sources = report.sources.map(({ label, facts, found }) => {
@@ -60,6 +60,6 @@ function groupText({ sign, tone, title, rows }: ReportGroup, most: number, paint
     ? { minWidths: [KIND_WIDTH], maxWidths: [KIND_WIDTH, WIDEST_ID, WIDEST_TEXT] }
     : { maxWidths: [WIDEST_ID, WIDEST_TEXT] }
   const lines = table(cells, { ...widths, colored: true })
-  const rest = hidden === 0 ? [] : [paint.dim(`    … and ${digits(hidden)} more (--all shows them)`)]
+  const rest = hidden === 0 ? [] : [paint.dim(`    … and ${digits(hidden)} more (use --all to show them)`)]
   return ['', title, ...lines, ...rest].join('\n')
 }

@@ -1,37 +1,37 @@
 /**
- * The report of an import as plain data: what was found, and what becomes of it. `--json` prints it; `report-text.ts`
- * and `report-markdown.ts` put it into words.
+ * The import report as plain data: what was found and what happens to it. `--json` prints it, and `report-text.ts` and
+ * `report-markdown.ts` render it.
  *
- * Invariant: it holds no value, no description and no digest. Its counts add up: `found` is `taken` (what became part
- * of an entry) plus everything that was left out, for whatever reason.
+ * Invariant: the report contains no values, descriptions or digests. Its counts add up: `found` equals `taken` plus all
+ * skipped items.
  */
 import type { Finding, Reading, SourceKind } from './found.ts'
 import { type ImportedEntry, LEFT_OUT_REASONS, type LeftOutReason, type Selection } from './selection.ts'
 import { placesOnce } from './dedupe.ts'
 
 export interface ReportedEntry extends Pick<ImportedEntry, 'kind' | 'id' | 'project' | 'because' | 'reason' | 'notes'> {
-  /** The places where it was found. All of them have the same value. */
+  /** The locations where the entry was found. All of them have the same value. */
   readonly where: readonly string[]
 }
 
 export interface ReportCounts {
   readonly found: number
-  /** How many of the found objects became part of an entry. */
+  /** The number of found items that became part of an entry. */
   readonly taken: number
   /**
-   * Not the same as `taken`: several environment variables become one secret, an object in several sources becomes one
-   * entry, and an id in two spellings becomes two.
+   * The number of entries to import. It can differ from `taken`: several environment variables become one secret, an
+   * item found in several sources becomes one entry, and an id with two spellings becomes two entries.
    */
   readonly entries: number
   readonly leftOut: Readonly<Record<LeftOutReason, number>>
   readonly errors: number
   readonly warnings: number
-  /** Findings of the sources about objects that were not asked for. */
+  /** The number of findings about entries that were not selected. */
   readonly otherFindings: number
 }
 
 export interface ImportReport extends Pick<Selection, 'leftOut' | 'collisions' | 'duplicates' | 'findings'> {
-  /** New members may come; what is here keeps its meaning as long as this is 1. */
+  /** The version of the report format. Within version 1, fields may be added but existing fields keep their meaning. */
   readonly formatVersion: 1
   readonly sources: readonly {
     readonly source: SourceKind

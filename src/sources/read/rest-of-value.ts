@@ -1,19 +1,19 @@
 /**
- * Recognises lines of an env file that look like an assignment, but are the end of a secret.
+ * Detects env file lines that look like an assignment but are really the end of a secret.
  *
- * When a key or certificate stands over several lines without quotes, each line is read by itself. The last line of its
- * base64 ends in "=", so it looks like `NAME=`, and that "name" is a piece of the secret. Skipping the line loses
- * nothing, because it sets nothing.
+ * If an unquoted key or certificate spans several lines, each line is parsed separately. The last base64 line ends with
+ * "=", so it looks like `NAME=`, where the "name" is part of the secret. Skipping the line loses nothing, because it
+ * assigns no value.
  */
 
 interface LineAbove {
-  /** Whether it is no assignment. */
+  /** Whether the previous line is not a valid assignment. */
   readonly isBroken: boolean
   readonly text: string | undefined
 }
 
 const STARTS_PEM = /-----BEGIN [A-Z\d ]+-----\s*$/
-/** The widths at which programs wrap base64. */
+/** Matches a value of 64 or 76 base64 characters, the widths at which programs wrap base64. */
 const STARTS_BASE64 = /=(?:[\w+/-]{64}|[\w+/-]{76})\s*$/
 
 export function isRestOfValue(name: string, value: string, { isBroken, text = '' }: LineAbove): boolean {
@@ -22,5 +22,4 @@ export function isRestOfValue(name: string, value: string, { isBroken, text = ''
   return isBroken || STARTS_PEM.test(text) || (hasMixedCase && STARTS_BASE64.test(text))
 }
 
-export const REST_OF_VALUE =
-  'this line looks like the end of a value that begins above it without quotes, and is skipped'
+export const REST_OF_VALUE = 'line skipped: it looks like the end of an unquoted multi-line value'

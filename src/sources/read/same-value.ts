@@ -1,6 +1,6 @@
 /**
- * Joins candidates that become one entry. An object that was found in several places with one value becomes one unit,
- * and environment variables of one project become the fields of one secret.
+ * Merges candidates that become one entry. An item that was found in several locations with the same value becomes one
+ * unit, and a project's environment variables become the fields of one secret.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -12,9 +12,9 @@ import type { ImportedEntry } from './selection.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 
 export interface Unit extends Comparable {
-  /** An environment variable that is still to become a field of the entry. */
+  /** The name of the environment variable, if the unit has yet to be merged into a secret as a field. */
   readonly field: string | undefined
-  /** The candidates that it consists of. */
+  /** The candidates that were merged into this unit. */
   readonly members: readonly [Candidate, ...Candidate[]]
 }
 
@@ -23,17 +23,17 @@ export function unitOf(candidate: Candidate): Unit {
   return { kind, id: targets[0].id, field, data, origins: [found.origin], members: [candidate] }
 }
 
-/** The ids of the entries that the unit becomes: one id, or several spellings of one. */
+/** Returns the ids of the entries that the unit becomes. There are several if the id has several spellings. */
 export function idsOf({ members }: Unit): readonly string[] {
   return [...new Set(members.flatMap(({ targets }) => targets.map(({ id }) => id)))]
 }
 
-/** The name of a unit. Units with the same name must have the same value. */
+/** Returns the key that identifies a unit. Units with the same key must have the same value. */
 export function nameOf(unit: Unit): string {
   return unit.field === undefined ? addressOf(unit) : `${addressOf(unit)} ${unit.field}`
 }
 
-/** Joins several units that have the same name and the same value. */
+/** Merges units that have the same name and the same value. */
 export function joined(first: Unit, rest: readonly Unit[]): Unit {
   if (rest.length === 0) return first
   const [member, ...members] = first.members
@@ -44,7 +44,7 @@ export function joined(first: Unit, rest: readonly Unit[]): Unit {
   }
 }
 
-/** Joins all units that are fields of one secret. */
+/** Merges the units that are fields of the same secret into one unit for each secret. */
 export function gathered(units: readonly Unit[]): Unit[] {
   const whole = units.filter(({ field }) => field === undefined)
   const fields = units.filter(({ field }) => field !== undefined)
@@ -63,7 +63,7 @@ export function placesOf(units: readonly Unit[]): string[] {
   return [...new Set(units.flatMap(({ origins }) => origins.map(({ where }) => where)))]
 }
 
-/** The entries of a unit: one for each spelling of its id, with the places that need this spelling. */
+/** Returns one entry for each spelling of the unit's id, with the origins that need that spelling. */
 export function entriesOf({ kind, data, members }: Unit): ImportedEntry[] {
   const parts = members.flatMap((member) => member.targets.map((target) => ({ member, target })))
   return [...groupBy(parts, ({ target }) => target.id)].map(([id, group]) => {
@@ -71,8 +71,8 @@ export function entriesOf({ kind, data, members }: Unit): ImportedEntry[] {
     const { project, because, reason } = target
     const all = group.map(({ member }) => member.found)
     const { metadata, notes } = entryMetadata(all)
-    const said = [...group.flatMap((part) => [...part.target.notes, ...notesOf(part.member)]), ...notes]
-    const unique = new Map(said.map((note) => [`${note.kind} ${note.text}`, note]))
+    const allNotes = [...group.flatMap((part) => [...part.target.notes, ...notesOf(part.member)]), ...notes]
+    const unique = new Map(allNotes.map((note) => [`${note.kind} ${note.text}`, note]))
     const origins = all.map(({ origin }) => origin)
     return { kind, id, project, because, reason, data, metadata, origins, notes: [...unique.values()] }
   })

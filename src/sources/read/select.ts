@@ -1,15 +1,15 @@
 /**
- * Decides which of the found objects are imported, and as which entries. Pure.
+ * Decides which of the found items are imported, and which entries they become. Pure. The steps are:
  *
- *   judge each      asked for? a default? of a wanted class? an id that Vault and Airflow take? small enough?
- *   leave           environment variables with different values in several compose services stay with the services
- *   settle by id    the same value from several places is one entry; different values are a collision
- *   gather          environment variables of a project become the fields of one secret
- *   make way        of ids that plenum.yaml cannot hold side by side, some or all are left out
- *   spell out       an id that is needed in several spellings gets an entry for each
+ * 1. Check each item: selected, not a default, of a selected class, valid for Vault and Airflow, and not too big.
+ * 2. Skip environment variables that have different values in different compose services.
+ * 3. Group by id. Equal values from several locations become one entry, and different values are a collision.
+ * 4. Merge each project's environment variables into the fields of one secret.
+ * 5. Skip some or all of the ids that cannot coexist in plenum.yaml.
+ * 6. Create one entry for each spelling of an id that is needed.
  *
- * Invariant: every `FoundEntry` is either left out, or an origin of all the entries that it becomes. An environment variable
- * answers for all spellings of its id, so they are imported together or not at all.
+ * Invariant: every `FoundEntry` is either skipped or is an origin of all the entries that it becomes. An environment
+ * variable matches every spelling of its id, so all spellings are imported together or not at all.
  */
 import { classifyName } from '../../airflow/detect/index.ts'
 import { projectAssigner } from './assign.ts'
@@ -24,7 +24,10 @@ import { entriesOf, gathered, idsOf, joined, nameOf, placesOf, type Unit, unitOf
 import { append, groupBy } from '../../base/collections/groups.ts'
 import { KINDS } from './patterns.ts'
 
-/** @throws {ImportError} 'import-project-name' for a rule whose project no hub can declare. */
+/**
+ * Selects the entries to import from all sources.
+ * @throws {ImportError} 'import-project-name' if a rule has an invalid project name.
+ */
 export function selectObjects(
   readings: readonly Reading[],
   options: SelectOptions,
@@ -35,9 +38,9 @@ export function selectObjects(
 
 type CollisionCode = 'import-collision' | 'import-case-twins' | 'import-path-below'
 
-/** Objects of a team that are named in one message. */
+/** The maximum number of a team's entries to list in one message. */
 const MAX_NAMED = 10
-/** Fields named in one message. */
+/** The maximum number of differing fields to list in one message. */
 const MAX_FIELDS = 6
 
 class Selector {
@@ -47,8 +50,8 @@ class Selector {
   readonly #collisions: Collision[] = []
   readonly #findings: Finding[] = []
   /**
-   * Environment variables that are left out. Their values are still compared: others that are brought in may have the
-   * same.
+   * The environment variables that were skipped because of their class. They are still checked for duplicates, because
+   * an imported entry may have the same value.
    */
   readonly #otherNames: Named[] = []
 
@@ -78,8 +81,8 @@ class Selector {
   }
 
   /**
-   * Leaves out `AIRFLOW_VAR_X=` of a `.env` whose compose file passes that name on: the line is a blank for the shell to
-   * fill, as the compose file's finding says.
+   * Skips an empty `AIRFLOW_VAR_X=` in `.env` if a compose file passes that variable through. The line is a placeholder
+   * for a value from the shell, and the compose file already has a finding about it.
    */
   #withoutBlanks(readings: readonly Reading[]): readonly FoundEntry[] {
     const findings = readings.flatMap((reading) => reading.findings)
@@ -108,9 +111,9 @@ class Selector {
   }
 
   /**
-   * Leaves out environment variables that have different values in several compose services, such as POSTGRES_PASSWORD
-   * of two databases: a name is unique in a service, not in a file. In Vault a name has one value, and nobody would ask
-   * for these there. Each service goes on reading its own variable, which no clean-up removes.
+   * Skips environment variables that have different values in different compose services, such as POSTGRES_PASSWORD for
+   * two databases. Vault stores one value per name, and the services would not read these values from Vault anyway.
+   * Each service keeps its own variable, which clean-up never removes.
    */
   #leaveToServices(units: readonly Unit[]): readonly Unit[] {
     const groups = new Map<string, Unit[]>()
@@ -122,11 +125,14 @@ class Selector {
       (group) => settle(group, undefined, this.#options.key).kind === 'different',
     )
     const isLeft = new Set(left.flat())
-    for (const unit of isLeft) this.#leave(unit, 'by-service', 'services have a value each')
+    for (const unit of isLeft) this.#leave(unit, 'by-service', 'has a different value in each service')
     return units.filter((unit) => !isLeft.has(unit))
   }
 
-  /** Makes one unit of each name: units with the same value are joined, names with several values are left out. */
+  /**
+   * Returns one unit for each name. Units with the same value are merged, and names with conflicting values are
+   * skipped.
+   */
   #settle(units: readonly Unit[]): Unit[] {
     const spellings = spellingsOf(units)
     const groups = groupBy(units, (unit) => spellings.get(nameOf(unit)) ?? nameOf(unit))
@@ -140,20 +146,21 @@ class Selector {
   }
 
   #prefer(group: readonly Unit[], { left, source }: Extract<Settled<Unit>, { kind: 'preferred' }>): void {
-    for (const unit of left) this.#leave(unit, 'not-preferred', `has another value in ${source}, which is preferred`)
+    for (const unit of left)
+      this.#leave(unit, 'not-preferred', `has a different value in ${source}, the preferred source`)
     this.#record('value', group, source)
   }
 
   #collide(group: readonly [Unit, ...Unit[]], fields: readonly string[]): void {
     const [first] = group
-    const named = [...fields.slice(0, MAX_FIELDS), ...(fields.length > MAX_FIELDS ? ['others'] : [])]
+    const named = [...fields.slice(0, MAX_FIELDS), ...(fields.length > MAX_FIELDS ? ['other fields'] : [])]
     const difference = first.kind === 'connection' && named.length > 0 ? ` (${named.join(', ')})` : ''
     const text = `has different values${difference}: ${placesOf(group).join(', ')}`
     const sources = [...new Set(group.flatMap(({ origins }) => origins.map(({ source }) => source)))]
     const hint =
       sources.length > 1
-        ? `--prefer ${sources.join(' or --prefer ')} says which is right`
-        : 'name the one file that counts, give them one value there, or leave it out with --except'
+        ? `choose a value with --prefer ${sources.join(' or --prefer ')}`
+        : 'import only the file with the right value, make the values the same, or skip the entry with --except'
     for (const unit of group) this.#leave(unit, 'collision', 'has different values in the sources', hint)
     this.#record('value', group, undefined)
     this.#error('import-collision', first, text, hint)
@@ -179,7 +186,7 @@ class Selector {
       const { code, text, hint } = obstacleText(obstacle)
       this.#leave(unit, 'collision', text, hint)
       this.#error(code, unit, text, hint)
-      // Objects that differ only in case are each other's obstacle, and get one record together.
+      // Ids that differ only in case conflict with each other, so record one collision for the whole group.
       const group = obstacle.kind === 'case' ? addressOf(unit).toLowerCase() : addressOf(unit)
       const ids = [unit.id, ...obstacle.others]
       if (!recorded.has(group)) {
@@ -214,8 +221,9 @@ class Selector {
 }
 
 /**
- * Warns of objects that belong to a team. Airflow hides them from the tasks of other teams, but in Vault every task can
- * read them with Airflow's role. Where teams are apart, an object in the project of its team's name stays hidden.
+ * Warns about entries that belong to an Airflow team. Airflow hides them from other teams' tasks, but in Vault every
+ * task can read them with Airflow's role. With `teams: apart`, an entry stays hidden if its project has the team's
+ * name.
  */
 function openedTeams(units: readonly Unit[], areApart: boolean): Finding[] {
   const teams = new Map<string, Unit[]>()
@@ -228,8 +236,8 @@ function openedTeams(units: readonly Unit[], areApart: boolean): Finding[] {
     const [where = ''] = placesOf(ofTeam)
     const ids = ofTeam.slice(0, MAX_NAMED).map(({ id }) => id)
     const names = [...ids, ...(ofTeam.length > MAX_NAMED ? [`${ofTeam.length - MAX_NAMED} more`] : [])].join(', ')
-    const text = `belongs to team ${team} in Airflow, and in Vault the tasks of ${areApart ? 'a project of another name' : 'every team'} can read it: ${names}`
-    const hint = '--open-teams says that this is meant; --except leaves an object out'
+    const text = `these entries belong to team ${team} in Airflow, but in Vault the tasks of ${areApart ? 'a project with a different name' : 'every team'} can read them: ${names}`
+    const hint = 'pass --open-teams if this is intended, or skip the entries with --except'
     return { severity: 'warning', code: 'import-team-opened', where, id: undefined, text, hint }
   })
 }
@@ -242,20 +250,20 @@ function obstacleText({ kind, others }: Obstacle): {
   if (kind === 'case') {
     return {
       code: 'import-case-twins',
-      text: `differs only in case from ${others.join(', ')}: Airflow has one environment variable for all, and in MySQL one row`,
-      hint: 'rename all but one, or leave them out with --except',
+      text: `differs only in case from ${others.join(', ')}, so in Airflow they share one environment variable and, with MySQL, one row`,
+      hint: 'rename all but one of the entries, or skip them with --except',
     }
   }
   return {
     code: 'import-path-below',
-    text: `its path in Vault and that of ${others.join(', ')} would be one below the other, and Airflow reads the upper one as a team`,
+    text: `the Vault paths of this entry and ${others.join(', ')} would be nested, and Airflow would treat the parent path as a team`,
     hint: 'use _ instead of / in the key',
   }
 }
 
 /**
- * Maps further spellings of an id to its first one, so that their values are compared: an environment variable hides
- * what another source has under any of the spellings.
+ * Maps each additional spelling of an id to its first spelling, so that their values are compared. This is needed
+ * because an environment variable overrides another source's entry under any spelling.
  */
 function spellingsOf(units: readonly Unit[]): ReadonlyMap<string, string> {
   const names = units.flatMap((unit) => {
@@ -274,8 +282,8 @@ function inOrder(units: readonly Unit[]): Unit[] {
 const ENV_FORM = /^AIRFLOW_(?:CONN|VAR)_/
 
 /**
- * Whether a finding is about an object that was asked for. A finding names the object without its kind, or names the
- * environment variable that holds it. So every kind is tried, and the id in lower case as well as in capitals.
+ * Checks whether a finding concerns an entry that `--only` and `--except` select. A finding has no kind, and its id may
+ * be an environment variable name, so this tries every kind and both the lower-case and upper-case id.
  */
 function isAbout({ id }: Finding, { only, except }: SelectOptions): boolean {
   if (id === undefined) return true

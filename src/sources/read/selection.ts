@@ -1,8 +1,8 @@
 /**
- * Types of the selection: which objects are imported, and which are left out and why. `select.ts` decides.
+ * Types that describe which items are imported, and which are skipped and why. `select.ts` makes the selection.
  *
- * Invariant: every `FoundEntry` is either left out, exactly once, or an origin of one entry, or of several where its id is
- * needed in several spellings. Only `data` holds values.
+ * Invariant: every `FoundEntry` is either skipped exactly once or is an origin of an entry (of several entries, if its
+ * id is needed in several spellings). Only `data` contains values.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import type { FingerprintKey, Sensitive } from '../../base/sensitive/index.ts'
@@ -10,72 +10,88 @@ import type { ProjectRules } from './assign.ts'
 import type { Finding, FoundEntry, Note, Origin, SourceKind } from './found.ts'
 import type { AskedSpellings } from './dag-spellings.ts'
 
-/** Classes of environment variables that are no Airflow objects. */
+/** The classes of environment variables that are not Airflow connections or variables. */
 export const CLASSES = ['secret', 'configuration', 'unknown'] as const
 export type NameClass = (typeof CLASSES)[number]
 
-/** The name of the secret that holds the environment variables of a project. */
+/** The name of the secret that stores a project's environment variables. */
 export const ENV_SECRET = 'env'
 
 export interface Declared {
   /**
-   * Whether others write its value; then an import may do so. Otherwise plenum.yaml says where the value comes from.
+   * Whether the value is managed outside plenum.yaml, so that an import may write it. If false, plenum.yaml specifies
+   * the value's source.
    */
   readonly external: boolean
   readonly project: string
-  /** Teams are apart and the project's own file declares it, which does not overrule the user's rules. Default: no. */
+  /**
+   * Whether the entry is declared in the project's own file under `teams: apart`. Such a declaration does not override
+   * the user's rules. Default false.
+   */
   readonly isByTeam?: boolean
 }
 
 export interface SelectOptions {
-  /** Patterns for the ids to import. Empty: everything. */
+  /** Patterns for the ids to import. If empty, all ids are imported. */
   readonly only: readonly string[]
   readonly except: readonly string[]
   readonly withDefaults: boolean
-  /** Accepts that in Vault every task can read what belongs to one team in Airflow. Default: a warning says so. */
+  /** Suppresses the warning that, in Vault, every task can read entries that belong to one team in Airflow. */
   readonly openTeams?: boolean
-  /** Whether only the tasks of an object's project can read it in Vault. */
+  /** Whether teams are isolated, so that only the tasks of an entry's project can read the entry in Vault. */
   readonly areTeamsApart?: boolean
   readonly rules: ProjectRules
-  /** What environment variables become: fields of the secret `<project>/env`, or variables. */
+  /**
+   * How to import plain environment variables: as fields of the secret `<project>/env`, as variables, or not at all.
+   */
   readonly names: 'secrets' | 'variables' | 'none'
-  /** Which of the environment variables are brought in. */
+  /** The classes of environment variables to import. */
   readonly classes: readonly NameClass[]
-  /** Which source is right where two differ. */
+  /** The source that wins if two sources have different values. */
   readonly prefer: SourceKind | undefined
   readonly key: FingerprintKey
-  /** Whether to look for one value under several names, which takes a digest of every field. Default true. */
+  /**
+   * Whether to detect values that are stored under several names, which requires a digest of every field. Default true.
+   */
   readonly findDuplicates?: boolean
-  /** What plenum.yaml declares, by `kind:id`. */
+  /** The entries that plenum.yaml declares, keyed by `kind:id`. */
   readonly declared: ReadonlyMap<string, Declared>
   /**
-   * How to spell ids whose case the source does not keep. Default: lower case, unless a declaration or another source
-   * tells.
+   * How to spell ids whose source does not preserve case. By default they are lower case, unless a declaration or
+   * another source shows the spelling.
    */
   readonly spelling?: SpellingRules
 }
 
 export type EntryKind = 'connection' | 'variable' | 'secret'
 
-/** `source`: the source itself names the project. `declared`: plenum.yaml does. */
+/**
+ * Why an entry is assigned to its project. `source` means that the source specifies the project, and `declared` that
+ * plenum.yaml does.
+ */
 export type Because = 'declared' | 'source' | 'rule' | 'map' | 'name' | 'dags' | 'holding'
 
 export interface ImportedEntry {
   readonly kind: EntryKind
-  /** conn_id, variable key, or `<project>/<name>`. */
+  /** The conn_id, the variable key, or `<project>/<name>` for a secret. */
   readonly id: string
   readonly project: string
   readonly because: Because
-  /** Why the entry goes to this project, for people: `rule trading_*`. */
+  /** The reason for the project assignment as shown to the user, such as `rule trading_*`. */
   readonly reason: string
   readonly data: Sensitive<JsonObject>
-  /** What goes into custom_metadata: description, team and what others had put there, as Vault takes it. */
+  /**
+   * The entry's custom_metadata, within Vault's limits: the description, the team and any metadata from a source Vault.
+   */
   readonly metadata: Readonly<Record<string, string>>
   readonly origins: readonly Origin[]
   readonly notes: readonly Note[]
 }
 
-/** `by-service`: an environment variable that has different values in several compose services. */
+/**
+ * The reasons for skipping an item. `by-service` is an environment variable that has different values in different
+ * compose services.
+ */
 export const LEFT_OUT_REASONS = [
   'not-asked',
   'default',
@@ -94,45 +110,48 @@ export interface LeftOut {
   readonly where: string
   readonly reason: LeftOutReason
   readonly text: string
-  /** How to import it after all, where that is possible. */
+  /** How to import the item anyway, if that is possible. */
   readonly hint: string | undefined
 }
 
 /**
- * value  one id with several values
- * case   ids that differ in case alone, each with a value of its own: one environment variable, and one row in MySQL
- * path   an id below another one in Vault (`a/b` and `a`), where Airflow would take it for an object of a team
+ * A conflict between entries. The kinds are:
+ *
+ * - value: one id has several values.
+ * - case: ids differ only in case and have different values. They would share one environment variable, and one row in
+ *   MySQL.
+ * - path: one id is nested under another in Vault (`a/b` and `a`), so Airflow would treat it as a team's entry.
  */
 export interface Collision {
   readonly kind: 'value' | 'case' | 'path'
   readonly object: EntryKind
   readonly ids: readonly string[]
   readonly where: readonly string[]
-  /** The source that `prefer` names, whose value is imported. Undefined: no value is imported. */
+  /** The preferred source, whose value is imported. Undefined if no value is imported. */
   readonly decided: SourceKind | undefined
 }
 
-/** The same value under several names. */
+/** A value that is stored under several names. */
 export interface Duplicate {
-  /** `connection x: password`, `variable y`, `secret p/env: API_KEY`. */
+  /** The names that share the value, such as `connection x: password`, `variable y` or `secret p/env: API_KEY`. */
   readonly names: readonly string[]
 }
 
 export interface Selection {
-  /** Connections, variables, secrets; within each in the order of the sources. */
+  /** The entries to import: connections, then variables, then secrets, each in source order. */
   readonly entries: readonly ImportedEntry[]
   readonly leftOut: readonly LeftOut[]
   readonly duplicates: readonly Duplicate[]
   readonly collisions: readonly Collision[]
-  /** Findings of the sources and of the selection. */
+  /** The findings from reading the sources and from the selection itself. */
   readonly findings: readonly Finding[]
-  /** Findings of the sources about objects that were not asked for. */
+  /** The findings about entries that were not selected. */
   readonly otherFindings: readonly Finding[]
 }
 
 export interface SpellingRules {
   /** The spellings that the DAGs use. */
   readonly asked: AskedSpellings
-  /** The case of an id for which no spelling is known. */
+  /** The case to use for an id with no known spelling. */
   readonly otherwise: 'lower' | 'upper'
 }

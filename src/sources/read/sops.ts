@@ -1,4 +1,7 @@
-/** Recognises a file that SOPS has encrypted, and reads from its metadata where `sops` would send a Vault token. Pure. */
+/**
+ * Detects SOPS-encrypted files, and reads from their metadata the addresses to which `sops` would send a Vault token.
+ * Pure.
+ */
 import { textWithGaps } from '../../base/text/index.ts'
 import { type Finding, ImportError } from './found.ts'
 import type { YamlNode } from './located-tree.ts'
@@ -7,11 +10,11 @@ import { readYamlFile } from './yaml-file.ts'
 
 export interface SopsFile {
   readonly format: 'binary' | 'dotenv' | 'json' | 'yaml'
-  /** The addresses of its `hc_vault` keys. */
+  /** The Vault addresses of the file's `hc_vault` keys. */
   readonly vaults: readonly string[]
 }
 
-/** By the MAC in its metadata. A file with only a copied ciphertext has none. */
+/** Detects each format by the MAC in the SOPS metadata. A file that only contains a pasted ciphertext has no MAC. */
 const FORMATS = [
   ['dotenv', /^sops_mac=ENC\[/m],
   ['json', /^\s*\{[^]*"mac":\s*"ENC\[/],
@@ -20,7 +23,10 @@ const FORMATS = [
 
 const ADDRESS = /vault_address$/iu
 
-/** @throws {ImportError} if it is encrypted and does not parse. */
+/**
+ * Returns the SOPS format and Vault addresses of a file, or undefined if it is not encrypted.
+ * @throws {ImportError} if the file is encrypted but cannot be parsed.
+ */
 export function sopsFileOf(file: TextFile): SopsFile | undefined {
   const text = textWithGaps(file)
   const [format] = FORMATS.find(([, sign]) => sign.test(text)) ?? []
@@ -38,7 +44,7 @@ export function sopsFileOf(file: TextFile): SopsFile | undefined {
   if (fault !== undefined) throw new ImportError('import-sops', `cannot decrypt ${fault.where}: ${fault.text}`)
   const metadata = documents.flatMap((node) => (node.kind === 'map' ? [...node.entries] : []))
   const vaults = metadata.flatMap(([key, { node }]) => (/^sops$/iu.test(key) ? addressesIn(node) : []))
-  // sops encrypts a file with an unknown extension as a whole, and stores it in the JSON key `data`.
+  // sops encrypts a file with an unknown extension as one blob, which it stores under the JSON key `data`.
   const isWhole = metadata.every(([key, { node }]) => key === 'sops' || (key === 'data' && node.kind === 'scalar'))
   return { format: format === 'json' && isWhole && !file.path.endsWith('.json') ? 'binary' : format, vaults }
 }

@@ -1,18 +1,18 @@
 /**
- * Decides how an id is spelled that comes from the name of an environment variable. Such a name is in capitals and does
- * not show whether DAGs ask for `tide_table` or `Tide_Table`, but Vault finds only the exact spelling. Pure.
+ * Determines the case of an id that comes from an environment variable name. The name is upper case, so it does not
+ * show whether DAGs use `tide_table` or `Tide_Table`, but Vault paths are case-sensitive. Pure.
  *
- * The id gets an entry for each spelling that somebody needs: those that plenum.yaml declares, those of other sources
- * that keep the case, and those that the DAGs use. If there is none, it gets one entry, in lower case unless the call
- * says otherwise. Declared spellings come first, so that the same import finds the same entries again.
+ * The id gets one entry for each spelling that is declared in plenum.yaml, found in a source that preserves case, or
+ * used by the DAGs. If no spelling is known, it gets one entry, in lower case unless `--spelling` says otherwise.
+ * Declared spellings come first, so that repeating an import finds the same entries.
  */
 import type { FoundEntry } from './found.ts'
 import type { SelectOptions, SpellingRules } from './selection.ts'
 
-/** An id, and why it is spelled so. */
+/** One spelling of an id, with the reason for it. */
 export interface Spelling {
   readonly id: string
-  /** Why it is spelled so, for people. Undefined where there is no choice. */
+  /** The reason for this spelling, as shown to the user. Undefined if there was no choice. */
   readonly because?: string
 }
 
@@ -20,10 +20,10 @@ export type Speller = (found: FoundEntry, kind: 'connection' | 'variable') => re
 
 const LOWER: SpellingRules = { asked: new Map(), otherwise: 'lower' }
 
-/** `all`: everything that the sources hold. */
+/** Creates a function that returns the spellings of an entry's id. `all` contains the entries of all sources. */
 export function spellerOf(all: readonly FoundEntry[], options: Pick<SelectOptions, 'declared' | 'spelling'>): Speller {
   const { asked, otherwise } = options.spelling ?? LOWER
-  /** The known spellings, by kind and by the id in capitals. */
+  /** The known spellings, keyed by kind and upper-cased id. */
   const known = new Map<string, Map<string, string>>()
   const learn = (kind: string, id: string, because: string): void => {
     const address = `${kind}:${id.toUpperCase()}`
@@ -32,22 +32,32 @@ export function spellerOf(all: readonly FoundEntry[], options: Pick<SelectOption
   }
   for (const address of options.declared.keys()) {
     const colon = address.indexOf(':')
-    learn(address.slice(0, colon), address.slice(colon + 1), 'plenum.yaml spells it so')
+    learn(address.slice(0, colon), address.slice(colon + 1), 'plenum.yaml uses this spelling')
   }
   for (const { kind, id, environmentName, origin } of all)
-    if (environmentName === undefined) learn(kind, id, `${origin.where} spells it so`)
+    if (environmentName === undefined) learn(kind, id, `${origin.where} uses this spelling`)
 
   return (found, kind) => {
     const { id, environmentName } = found
-    const capitals = id.toUpperCase()
+    const upperCase = id.toUpperCase()
     const lower = id.toLowerCase()
-    if ((found.kind !== 'name' && environmentName === undefined) || capitals === lower) return [{ id }]
-    const uses = [...(asked.get(capitals) ?? [])].map(([one, file]) => [one, `${file} spells it so`] as const)
-    const spellings = new Map([...(known.get(`${kind}:${capitals}`) ?? []), ...uses])
+    if ((found.kind !== 'name' && environmentName === undefined) || upperCase === lower) return [{ id }]
+    const uses = [...(asked.get(upperCase) ?? [])].map(([one, file]) => [one, `${file} uses this spelling`] as const)
+    const spellings = new Map([...(known.get(`${kind}:${upperCase}`) ?? []), ...uses])
     const [first, ...rest] = [...spellings].map(([one, because]): Spelling => ({ id: one, because }))
     if (first !== undefined) return [first, ...rest]
     return otherwise === 'lower'
-      ? [{ id: lower, because: `no source shows its upper and lower case; --spelling upper imports it as ${capitals}` }]
-      : [{ id: capitals, because: `no source shows its upper and lower case; --spelling lower imports it as ${lower}` }]
+      ? [
+          {
+            id: lower,
+            because: `no source shows the case of this id; pass --spelling upper to import it as ${upperCase}`,
+          },
+        ]
+      : [
+          {
+            id: upperCase,
+            because: `no source shows the case of this id; pass --spelling lower to import it as ${lower}`,
+          },
+        ]
   }
 }

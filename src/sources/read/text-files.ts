@@ -1,29 +1,31 @@
-/** Files in the form in which importers get them. Importers never read the disk themselves: their callers do. */
+/** The types through which importers receive files. Importers never access the disk themselves. */
 import { isUtf16 } from '../../base/text/index.ts'
 import type { Reading, SourceKind, ValueLocation } from './found.ts'
 
 export { type DecodedText, decodeText } from '../../base/text/index.ts'
 
 export interface TextFile {
-  /** As the caller named it: `.env`, `../hub/docker-compose.yml`. */
+  /** The path as the caller passed it, for display: `.env`, `../hub/docker-compose.yml`. */
   readonly shown: string
-  /** Absolute. */
+  /** The absolute path. */
   readonly path: string
   readonly bytes: Buffer
-  /** It was decrypted from the dotenv format of SOPS, which has no quotes and no comments after a value. */
+  /** Whether the file was decrypted from the SOPS dotenv format, which has no quoting or trailing comments. */
   readonly isSopsDotenv?: boolean
 }
 
 export interface TextFiles {
-  /** `from`: the folder that a relative path begins at. Undefined when it cannot be read. */
+  /**
+   * Reads a file, resolving a relative path against the folder `from`. Returns undefined if the file cannot be read.
+   */
   read(path: string, from?: string): TextFile | undefined
 }
 
-export const UTF16_INSTRUCTION = 'Plenum does not edit UTF-16 files: save it as UTF-8 and run this again'
+export const UTF16_INSTRUCTION = 'Plenum does not edit UTF-16 files; save the file as UTF-8 and run the command again'
 
 /**
- * The place of lines that set a name. `--finish` can edit them, but not in a UTF-16 file, because edits work on the
- * bytes of UTF-8: people remove those by hand.
+ * Returns the location of the lines that set a name, for `--finish` to edit. For a UTF-16 file it returns manual
+ * instructions instead, because edits work on UTF-8 bytes.
  */
 export function placeOfLines(
   file: TextFile,
@@ -34,10 +36,10 @@ export function placeOfLines(
     : { kind: 'lines', file: file.path, ...lines }
 }
 
-/** What one file holds. */
+/** The entries, findings and facts from one file. */
 export type FileContent = Pick<Reading, 'found' | 'findings' | 'facts'>
 
-/** The reading of a source whose files are read one by one. */
+/** Reads each file separately and combines the results into one `Reading`. */
 export function readEach(
   source: SourceKind,
   files: readonly TextFile[],

@@ -1,22 +1,22 @@
 /**
- * Records what a value owes to the variables that were substituted in it. The shell that starts Airflow may set them
- * differently from the one that runs Plenum. Pure.
+ * Tracks which variables were substituted into a value. This matters because the shell that starts Airflow may set them
+ * differently from the shell that runs Plenum. Pure.
  *
- * Invariant: a connection, variable or secret with an empty variable in it is not imported. Airflow asks Vault first,
- * so the incomplete copy would hide the value that is supplied at startup.
+ * Invariant: a connection, variable or secret into which an empty variable was substituted is not imported. Airflow
+ * checks Vault first, so the incomplete copy would hide the value that is supplied at startup.
  */
 import { classifyName, isSecretName } from '../../airflow/detect/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import type { Finding, FoundEntry } from './found.ts'
 
 export interface Trace {
-  /** See `Found.fromShell`. */
+  /** The substituted variables that no file defines. See `fromShell` in `found.ts`. */
   readonly fromShell: readonly string[]
-  /** Whether a variable was replaced by the empty string, such as `${X:-}` with X unset. */
+  /** Whether a variable was replaced with an empty string, as in `${X:-}` when X is unset. */
   readonly hasEmpty: boolean
 }
 
-/** The trace of a variable's own value. */
+/** Returns the trace of the value of the variable `name`. */
 export type TraceOf = (name: string) => Trace
 
 export const NO_TRACE: Trace = { fromShell: [], hasEmpty: false }
@@ -28,7 +28,7 @@ export function mergeTraces(traces: readonly Trace[]): Trace {
   }
 }
 
-/** The trace of a name without a value, which passes on the variable of that name. */
+/** Returns the trace for a name without a value, which passes through the variable of the same name. */
 export function passedThrough(trace: Trace, value: string): Trace {
   return { ...trace, hasEmpty: trace.hasEmpty || value === '' }
 }
@@ -38,8 +38,8 @@ export function withTrace(found: FoundEntry, { fromShell }: Trace): FoundEntry {
 }
 
 /**
- * The finding for a value that is incomplete. Ordinary configuration gets none: `${EXTRA_OPTIONS:-}` is meant to be
- * empty, and its program never asks Vault.
+ * Returns a finding if an empty variable leaves a value incomplete. Ordinary configuration gets no finding, because
+ * `${EXTRA_OPTIONS:-}` is meant to be empty and the program that uses it never reads from Vault.
  */
 export function emptyVariableFinding(
   name: string,
@@ -58,7 +58,7 @@ export function emptyVariableFinding(
     code: 'import-compose-variable',
     where,
     id: name,
-    text: 'it uses a variable that is unset or empty here; the value is not imported',
+    text: 'the value is not imported, because it refers to a variable that is unset or empty',
     hint: 'set the variable in the environment or in .env and import again, or write the value without the reference',
   }
 }

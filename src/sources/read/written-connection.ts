@@ -1,8 +1,9 @@
 /**
- * Reads a connection that is written as one text, a URI or JSON, as in environment variables, exports and settings
- * files. The result is the form in which Plenum stores it, with notes on what that changes.
+ * Parses a connection that is written as a single string, either a URI or JSON, as in environment variables, exports
+ * and settings files. Returns it in the format that Plenum stores, with notes about any changes.
  *
- * The text is read as Airflow's tasks read it. Invariant: notes and reasons name fields and types, never a value.
+ * The string is parsed as Airflow's tasks parse it. Invariant: notes and reasons mention fields and types but never a
+ * value.
  */
 import {
   AirflowFormatError,
@@ -33,10 +34,10 @@ interface ReadableConnection {
 
 export type WrittenConnection =
   | ReadableConnection
-  /** Without a code it is `import-bad-connection`. */
+  /** The connection is invalid. `code` defaults to `import-bad-connection`. */
   | { readonly kind: 'refused'; readonly code?: NotAValue['code']; readonly text: string; readonly hint: string }
 
-/** Reads the text as JSON if it begins with `{`, else as a URI. Blanks around it are ignored. */
+/** Parses the string as JSON if it starts with `{`, and otherwise as a URI. Surrounding whitespace is ignored. */
 export function readConnectionText(id: string, text: Sensitive<string>): WrittenConnection {
   const trimmed = text.map((clear) => clear.trim())
   return isJson(trimmed) ? readConnectionJson(id, trimmed) : readConnectionUri(id, trimmed)
@@ -46,11 +47,16 @@ export function readConnectionJson(id: string, json: Sensitive<string>): Written
   return readJson(id, json, { keepsType: false })
 }
 
-/** Reads fields given as JSON, from a source where Airflow keeps the type as it is written: `kept-type.ts`. */
+/**
+ * Parses connection fields that were converted to JSON, for sources in which Airflow does not normalise the type (see
+ * `kept-type.ts`).
+ */
 export function readConnectionFields(id: string, json: Sensitive<string>): WrittenConnection {
   const written = readJson(id, json, { keepsType: true })
-  // The user wrote fields, often in YAML, and has never seen this JSON.
-  return written.kind === 'refused' ? { ...written, text: written.text.replace('its JSON form', 'it') } : written
+  // Do not mention JSON in the message, because the user wrote separate fields, often in YAML.
+  return written.kind === 'refused'
+    ? { ...written, text: written.text.replace('the connection JSON', 'the connection') }
+    : written
 }
 
 function readJson(
@@ -58,7 +64,7 @@ function readJson(
   json: Sensitive<string>,
   { keepsType }: { readonly keepsType: boolean },
 ): WrittenConnection {
-  return attempt(id, json, 'correct it in the source: Airflow cannot read it either', () => {
+  return attempt(id, json, 'fix the connection in the source; Airflow cannot read it either', () => {
     const quoted = quoteNumbers(json)
     const connection = parseConnectionJson(id, quoted.json)
     const record = JSON.parse(json.reveal()) as JsonObject
@@ -78,16 +84,21 @@ function readJson(
 }
 
 export function readConnectionUri(id: string, uri: Sensitive<string>): WrittenConnection {
-  return attempt(id, uri, 'percent-encode login, password, host and schema, or write it as JSON', () => {
-    const connection = parseUnambiguousUri(id, uri)
-    if (connection.connType === '') return UNTYPED
-    if (isTooDeep(connection.extra?.reveal())) return TOO_DEEP
-    const extra = uriExtraText(uri.reveal())
-    return formed(connection, extra, uriNotes(uri.reveal(), connection, extra === undefined))
-  })
+  return attempt(
+    id,
+    uri,
+    'percent-encode the login, password, host and schema, or write the connection as JSON',
+    () => {
+      const connection = parseUnambiguousUri(id, uri)
+      if (connection.connType === '') return UNTYPED
+      if (isTooDeep(connection.extra?.reveal())) return TOO_DEEP
+      const extra = uriExtraText(uri.reveal())
+      return formed(connection, extra, uriNotes(uri.reveal(), connection, extra === undefined))
+    },
+  )
 }
 
-/** Adds the description that stands beside a URI, because a URI itself has none. */
+/** Adds the description from the field next to a URI, because a URI cannot contain one. */
 function describedAs(description: string | undefined, written: WrittenConnection): WrittenConnection {
   if (written.kind === 'refused' || description === undefined || description === '') return written
   return { ...written, description, data: written.data.map((fields) => ({ ...fields, description })) }
@@ -98,14 +109,14 @@ function isJson(text: Sensitive<string>): boolean {
 }
 
 function attempt(id: string, text: Sensitive<string>, hint: string, read: () => WrittenConnection): WrittenConnection {
-  // Before parsing, because the `/` and `#` of a placeholder would split a URI in the wrong places.
+  // Check for placeholders before parsing, because a `/` or `#` in a placeholder would split the URI incorrectly.
   const standIn = findStandIn(text.reveal())
   if (standIn !== undefined) return { kind: 'refused', ...notAValue(standIn) }
   try {
     return read()
   } catch (error) {
     if (!(error instanceof AirflowFormatError)) throw error
-    // Removes the id from the message, because a finding shows it anyway.
+    // Remove the id from the message, because the finding already shows it.
     return {
       kind: 'refused',
       text: error.message.replace(`connection ${JSON.stringify(id)}: `, ''),
@@ -116,17 +127,17 @@ function attempt(id: string, text: Sensitive<string>, hint: string, read: () => 
 
 const TOO_DEEP: WrittenConnection = {
   kind: 'refused',
-  text: `its extra is nested deeper than ${DEEPEST} levels`,
-  hint: 'make it flatter, or keep it in a variable as text',
+  text: `the extra is nested more than ${DEEPEST} levels deep`,
+  hint: 'reduce the nesting, or store the data as a string in a variable',
 }
 
 const UNTYPED: WrittenConnection = {
   kind: 'refused',
-  text: 'the URI has no type that Airflow can read',
-  hint: 'begin it with the type, "-" in place of "_": google-cloud-platform://',
+  text: 'the URI does not start with a connection type that Airflow can read',
+  hint: 'start the URI with the type, using "-" instead of "_", as in google-cloud-platform://',
 }
 
-/** `extra`: the text of the connection's extra, where that is JSON. */
+/** Converts a parsed connection to the stored format. `extra` is the original text of the extra, if it was JSON. */
 function formed(connection: Connection, extra: string | undefined, notes: readonly Note[]): ReadableConnection {
   const stored = storedConnection(connection)
   const { description } = connection
@@ -138,14 +149,19 @@ function formed(connection: Connection, extra: string | undefined, notes: readon
     notes:
       own === undefined
         ? notes
-        : [...notes, normalised('its extra stays a text: as an object its numbers would change')],
+        : [
+            ...notes,
+            normalised(
+              'the extra is stored as a JSON string, because storing it as an object would change its numbers',
+            ),
+          ],
   }
 }
 
 function extraText(json: string, extra: Json | undefined): string | undefined {
   if (typeof extra === 'string') return extra
   if (extra === undefined || extra === null) return undefined
-  // Parses the text again, to have numbers as they are written.
+  // Parse the JSON again to get the numbers exactly as written.
   const tree = readLocatedJson({ shown: '', text: json, findings: [] })
   const node = tree?.kind === 'map' ? tree.entries.get('extra')?.node : undefined
   return node === undefined ? undefined : compactJson(node, jsonPlain)
@@ -155,10 +171,12 @@ function jsonNotes(record: JsonObject, connection: Connection): Note[] {
   const { port } = record
   const notes: Note[] = []
   if (connection.connType === '') {
-    notes.push(normalised('it has no type: Airflow up to 3.3 accepts that, and later versions refuse it'))
+    notes.push(
+      normalised('the connection has no type; Airflow 3.3 and earlier accept this, but later versions reject it'),
+    )
   }
   if (connection.port !== undefined && port !== connection.port) {
-    notes.push(normalised('its port is not a whole number and is stored as one, as Airflow reads it'))
+    notes.push(normalised('the port is converted to an integer, as Airflow does'))
   }
   return notes
 }
@@ -168,26 +186,29 @@ function uriNotes(uri: string, connection: Connection, isPlainQuery: boolean): N
   const type = /^[^:]*/.exec(uri)?.[0] ?? ''
   const notes = typeNotes(type, connection)
   if (connType === 'https') {
-    notes.push(normalised('its type is https, for which Airflow has no hook; http://https://… means a host with https'))
+    notes.push(normalised('Airflow has no hook for the type https; for an HTTPS host, write http://https://…'))
   }
   if (!uri.includes(host) && uri.toLowerCase().includes(host)) {
-    notes.push(normalised('its host is written with capitals; Airflow reads a host in lower case'))
+    notes.push(normalised('the host contains upper-case letters, which Airflow converts to lower case'))
   }
   if (isPlainQuery && Object.values(extra?.reveal() ?? {}).some(looksTyped)) {
     notes.push({
       kind: 'dialect',
-      text: 'numbers, true, false, null in its query are texts, as tasks read them; the API server of Airflow 3.3 reads them as JSON',
+      text: "numbers, true, false and null in the URI's query are imported as strings, as tasks read them; the Airflow 3.3 API server reads them as JSON",
     })
   }
   return notes
 }
 
-/** Notes on the type. They never quote what is before the "://", which may be a piece of a password. */
+/**
+ * Returns notes about how the type was normalised. They never quote the text before "://", which may be part of a
+ * password.
+ */
 function typeNotes(type: string, { connType }: Connection): Note[] {
-  // In a URI `-` is the only way to write `_`.
+  // Replacing `-` with `_` needs no note, because `-` is the only way to write `_` in a URI scheme.
   if (connType === type.replaceAll('-', '_')) return []
   const isPostgres = connType === 'postgres'
-  return [normalised(isPostgres ? 'the type postgresql is read as postgres' : 'its type is read in lower case')]
+  return [normalised(isPostgres ? 'the type postgresql is read as postgres' : 'the type is converted to lower case')]
 }
 
 function looksTyped(value: Json): boolean {

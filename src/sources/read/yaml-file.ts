@@ -1,8 +1,8 @@
 /**
- * Reads a YAML file that may have lines which are not UTF-8.
+ * Reads a YAML file in which some lines may not be valid UTF-8.
  *
- * Invariant: such a line is a finding and keeps its place in the tree. So `isBroken` knows which entries it belongs to,
- * and no value is imported without a part of it.
+ * Invariant: an invalid line is reported as a finding but keeps its position in the tree. This lets `isBroken` identify
+ * the affected items, so that no value is imported with a part missing.
  */
 import { textWithGaps } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
@@ -24,11 +24,11 @@ export function readYamlFile(file: TextFile, findings: Finding[]): YamlFile {
       code: 'import-not-text',
       where: `${shown}:${line}`,
       id: undefined,
-      text: 'this line is not UTF-8',
+      text: 'this line is not valid UTF-8',
       hint: 'save the file as UTF-8',
     })
   }
-  // Replacement characters keep the structure of the file. Callers leave out values that have one.
+  // Decoding with replacement characters preserves the file's structure. Callers skip the values that contain one.
   const whole = badLines.length === 0 ? text : textWithGaps(file)
   return { ...file, documents: readLocatedYaml({ shown, text: whole, findings }), badLines }
 }
@@ -37,7 +37,7 @@ export function isBroken({ badLines }: YamlFile, { line, lastLine }: Pick<Span, 
   return badLines.some((bad) => bad >= line && bad <= lastLine)
 }
 
-/** An entry of a file. */
+/** The location of an item in a YAML file. */
 export interface YamlSpot {
   readonly file: YamlFile
   readonly span: Span
@@ -47,14 +47,14 @@ export function placedAt({ file, span }: YamlSpot): string {
   return `${file.shown}:${span.line}:${span.column}`
 }
 
-/** The finding for an entry that `isBroken`. */
+/** Returns the finding for an item that includes a line of invalid UTF-8 (see `isBroken`). */
 export function brokenFinding(spot: YamlSpot, id: string | undefined): Finding {
   return {
     severity: 'error',
     code: 'import-not-text',
     where: placedAt(spot),
     id: id === '' || id?.includes('\uFFFD') === true ? undefined : id,
-    text: 'a line of it is not UTF-8; it is not imported',
+    text: 'the item is not imported, because one of its lines is not valid UTF-8',
     hint: 'save the file as UTF-8',
   }
 }

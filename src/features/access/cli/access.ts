@@ -23,7 +23,7 @@ export async function access(options: GlobalOptions, screen: Screen, wanted: str
     const counts = RIGHTS.map((right) => String(entries.filter((one) => one.right === right).length))
     return [[who, ...counts, policies.join(', ')]]
   })
-  if (rows.length === 0) screen.say('no access to an entry was found')
+  if (rows.length === 0) screen.say('no access to any entry was found')
   print(
     [
       ['who', ...(wanted === undefined ? RIGHTS.map((right) => ROLE_OF[right]) : ['role', 'entry']), 'policies'],
@@ -47,14 +47,16 @@ export async function review(flags: ReviewFlags, screen: Screen): Promise<number
       : {
           name: 'review',
           summary: 'Review access to the hub',
-          pod: { folder: 'it reads audit logs and writes reports there', output: flags.out },
+          pod: { folder: 'it reads audit logs and writes reports in that folder', output: flags.out },
         }
     return writeSchedule(job, flags, screen)
   }
   if (flags.check) {
     const last = await interruptible((signal) => requireRecentReview(hub, { observer: screen, signal }))
-    const gaps = last.isCovered ? '' : ', with gaps in its logs'
-    screen.print(`the last review was at ${isoSecond(last.at)}${gaps}; the next is due at ${isoSecond(last.dueAt)}`)
+    const gaps = last.isCovered ? '' : ' (its audit logs had gaps)'
+    screen.print(
+      `the last access review was at ${isoSecond(last.at)}${gaps}; the next is due at ${isoSecond(last.dueAt)}`,
+    )
     screen.document(last)
     return 0
   }
@@ -64,14 +66,17 @@ export async function review(flags: ReviewFlags, screen: Screen): Promise<number
   print(grantRows([...having('unused'), ...having('unproven')]), screen)
   const counts = ['used', 'kept', 'unproven', 'unused'].map((verdict) => `${having(verdict).length} ${verdict}`)
   screen.say(`${done.requests} requests since ${isoSecond(done.since)}; grants: ${counts.join(', ')}`)
-  screen.say(`the report is in ${shown(done.folder)}`)
+  screen.say(`report written to ${shown(done.folder)}`)
   if (done.readsLeftOut > 0)
-    screen.warn(`the table of reads is full, and lacks ${done.readsLeftOut}`, 'review a shorter period')
+    screen.warn(
+      `the report's table of reads reached its size limit; reads omitted: ${done.readsLeftOut}`,
+      'use --since to review a shorter period',
+    )
   screen.document(done)
   if (done.gaps.length === 0) return 0
-  const hint = 'add the missing files, shorten the period with --since, or allow for idle times with --max-silence'
+  const hint = 'add the missing log files, shorten the period with --since, or allow idle periods with --max-silence'
   screen.fail(
-    'the logs do not cover the period, so no grant is shown to be unused',
+    'the audit logs do not cover the whole period, so no grant can be reported as unused',
     [...done.gaps, hint].join('\n'),
     'access-log-gaps',
   )

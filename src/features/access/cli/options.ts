@@ -5,12 +5,15 @@ import { scheduleOptions } from '../../../terminal/schedule.ts'
 import { AUDIT_LOG } from '../../../terminal/shared-options.ts'
 
 export const REVIEW_OPTIONS = {
-  '--since <time>': { help: 'when the period begins: 30d, 2026-01-31 (default: 90d)', parse: parseMoment },
+  '--since <time>': { help: 'start of the period, such as 30d or 2026-01-31 (default: 90d)', parse: parseMoment },
   ...AUDIT_LOG,
-  '--max-silence <duration>': { help: 'a node may log nothing for so long, such as 72h', parse: parseDuration },
-  '--out <folder>': 'where each report gets its folder (default: .plenum/reviews)',
+  '--max-silence <duration>': {
+    help: "longest idle period to allow in a node's audit log, such as 72h",
+    parse: parseDuration,
+  },
+  '--out <folder>': 'parent folder for the reports (default: .plenum/reviews)',
   '--check': {
-    help: 'read no log; end with status 1 if a review is due',
+    help: 'only check whether a review is due, and exit with status 1 if so',
     conflicts: ['since', 'auditLog', 'maxSilence', 'out'],
   },
   ...scheduleOptions('month'),

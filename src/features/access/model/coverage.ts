@@ -1,6 +1,7 @@
 /**
- * Whether a log, or the union of several, covers a period. Silence looks the same as a lost file, so a long one counts as a gap.
- * Records may come in any order: only the first and the last time of each hour are kept.
+ * Checks whether an audit log, or several combined, covers a period. An idle period cannot be distinguished from a lost
+ * file, so a long one counts as a gap. Records may arrive in any order: only the first and last timestamp of each hour
+ * are stored.
  */
 import { isoSecond } from '../../../base/text/time.ts'
 const HOUR = 3_600_000
@@ -9,7 +10,7 @@ export interface ReviewPeriod {
   /** Unix milliseconds. */
   readonly since: number
   readonly until: number
-  /** For how many milliseconds the user knows a node to be silent at times. */
+  /** The longest time, in milliseconds, that the user expects a node to log nothing. */
   readonly maxSilence?: number | undefined
 }
 
@@ -24,18 +25,18 @@ export class Coverage {
     else if (time < hour.first) hour.first = time
   }
 
-  /** Each text goes on after the log's name. None if the period is covered. */
+  /** Describes each gap as a phrase to append to the log's name. Returns an empty list if the period is covered. */
   gaps({ since, until, maxSilence }: ReviewPeriod): string[] {
     const hours = [...this.#hours.values()].sort((a, b) => a.first - b.first)
     const [oldest] = hours
     if (oldest === undefined || !hours.some(({ first, last }) => last >= since && first <= until + HOUR))
-      return ['has no request in the period']
+      return ['contains no requests from the review period']
     const between = maxSilence ?? Math.min(24 * HOUR, (until - since) / 10)
-    const gaps = oldest.first > since ? [`begins only at ${isoSecond(oldest.first)}`] : []
+    const gaps = oldest.first > since ? [`does not start until ${isoSecond(oldest.first)}`] : []
     let end = oldest.last
     for (const { first, last } of hours.slice(1).filter((hour) => hour.first <= until + HOUR)) {
       if (first > since && first - end >= between)
-        gaps.push(`has nothing from ${isoSecond(end)} to ${isoSecond(first)}`)
+        gaps.push(`has no records from ${isoSecond(end)} to ${isoSecond(first)}`)
       end = last
     }
     if (until - end > (maxSilence ?? Math.min(HOUR, between))) gaps.push(`ends at ${isoSecond(end)}`)

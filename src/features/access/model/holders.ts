@@ -1,4 +1,4 @@
-/** Who holds which policies, and what that lets them reach. */
+/** Models who holds which policies, and which entries those policies give access to. */
 import type { Acl } from '../../../server/policy/acl.ts'
 import { NO_PARAMETERS, type PathRule, type Policy } from '../../../server/policy/policy.ts'
 import { aclOf, type EntryRight, grantedBy, rightOn, RIGHTS } from '../../../core/access/rights.ts'
@@ -7,18 +7,18 @@ export interface PolicyHolder {
   /** `AppRole`, `person`, `group`, `jwt role`, … */
   readonly kind: string
   readonly name: string
-  /** Where Vault keeps it. */
+  /** The holder's path in Vault. */
   readonly path: string
   readonly policies: readonly string[]
 }
 
 export interface Granted {
   readonly holders: readonly PolicyHolder[]
-  /** Those that could be read. */
+  /** The policies that could be read, by name. */
   readonly policies: ReadonlyMap<string, Policy>
 }
 
-/** A rule with conditions allows some requests, so it counts as a right. */
+/** Strips a rule's conditions. A conditional rule still allows some requests, so it counts as a permission. */
 export function withoutConditions(rule: PathRule): PathRule {
   return { ...rule, parameters: NO_PARAMETERS, minWrappingTtl: 0, maxWrappingTtl: 0 }
 }
@@ -31,7 +31,7 @@ export function widestAcl({ policies }: Granted, names: readonly string[], now: 
   )
 }
 
-/** The strongest right on an entry or on one of its copies, with the policies that give any. */
+/** Returns the highest level of access to an entry or any of its copies, and the policies that grant any access. */
 export function reach(
   acl: Acl,
   mount: string,

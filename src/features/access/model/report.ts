@@ -1,4 +1,6 @@
-/** A review as files for an auditor. Names and paths come from whoever sent a request, so each stays plain text. */
+/**
+ * Renders an access review as files for an auditor. Names and paths come from untrusted requests, so they are escaped.
+ */
 import { visible } from '../../../base/sensitive/index.ts'
 import type { ReviewPeriod } from './coverage.ts'
 import type { Surveyed } from './review.ts'
@@ -9,7 +11,7 @@ export interface AccessReview extends ReviewPeriod, Surveyed {
   readonly hub: string
   readonly environment: string
   readonly logs: readonly string[]
-  /** Paths in Vault that could not be read or judged. */
+  /** Vault paths that could not be read or evaluated. */
   readonly unseen: readonly string[]
   readonly grants: readonly ReviewedGrant[]
 }
@@ -29,7 +31,7 @@ export function grantRows(grants: readonly ReviewedGrant[]): Rows {
   ]
 }
 
-/** From the name of each file to its text. */
+/** Returns the contents of the report files, keyed by file name. */
 export function reportFiles(review: AccessReview): Record<string, string> {
   const { grants, gaps, unseen, maxSilence, readsLeftOut } = review
   const reads = [
@@ -46,18 +48,20 @@ export function reportFiles(review: AccessReview): Record<string, string> {
   const having = (...verdicts: string[]) => table(grantRows(grants.filter(({ verdict }) => verdicts.includes(verdict))))
   const page = [
     `# Access review of ${plain(review.hub)}, environment ${plain(review.environment)}`,
-    `From ${isoSecond(review.since)} to ${isoSecond(review.until)} there are ${review.requests} requests in these logs:`,
+    `These audit logs contain ${review.requests} requests from ${isoSecond(review.since)} to ${isoSecond(review.until)}:`,
     list(review.logs),
     gaps.length === 0
       ? 'The logs cover the period.'
-      : `**The logs do not cover the period, so no grant is shown to be unused.**\n\n${list(gaps)}`,
-    maxSilence === undefined ? '' : `A silence of up to ${maxSilence / 3_600_000} hours was declared to be no gap.`,
-    unseen.length === 0 ? '' : `These could not be read or judged, and may grant more:\n\n${list(unseen)}`,
-    `## Grants that can go\n\n${having('unused')}`,
-    `## Grants without proof\n\n${having('unproven')}`,
-    `## Grants that stay\n\n${having('used', 'kept')}`,
+      : `**The logs do not cover the whole period, so no grant can be reported as unused.**\n\n${list(gaps)}`,
+    maxSilence === undefined ? '' : `Idle periods of up to ${maxSilence / 3_600_000} hours were not counted as gaps.`,
+    unseen.length === 0
+      ? ''
+      : `These paths could not be read or evaluated, and may grant more access:\n\n${list(unseen)}`,
+    `## Grants that can be removed\n\n${having('unused')}`,
+    `## Grants with inconclusive evidence\n\n${having('unproven')}`,
+    `## Grants to keep\n\n${having('used', 'kept')}`,
     `## Who read what\n\n${table(reads)}`,
-    readsLeftOut === 0 ? '' : `**The table is full. It lacks ${readsLeftOut} reads.**`,
+    readsLeftOut === 0 ? '' : `**The table reached its size limit. ${readsLeftOut} reads were omitted.**`,
   ]
   return {
     'review.md': `${page.filter((part) => part !== '').join('\n\n')}\n`,
@@ -74,7 +78,7 @@ function table([head = [], ...rows]: Rows): string {
   return [head, head.map(() => '---'), ...rows].map((row) => `| ${row.map(plain).join(' | ')} |`).join('\n')
 }
 
-/** The apostrophe keeps a spreadsheet from running a cell as a formula. */
+/** Formats rows as CSV. A leading apostrophe stops spreadsheets from evaluating a cell as a formula. */
 function csv(rows: Rows): string {
   const cell = (text: string) =>
     `"${visible(text)

@@ -1,4 +1,6 @@
-/** One pass over the logs: which grants were used, who read what, and every reason to doubt that the logs are whole. */
+/**
+ * Scans the audit logs once to find which grants were used, who read what, and any sign that the logs are incomplete.
+ */
 import {
   type AuditLog,
   type AuditRecord,
@@ -26,10 +28,10 @@ export interface EntryReads {
 interface Survey extends ReviewPeriod {
   readonly logs: readonly AuditLog[]
   readonly writers: LogWriters
-  /** Reads below this path of this namespace are counted. */
+  /** Only reads under this path, in `namespace`, are counted. */
   readonly below: string
   readonly namespace: string | undefined
-  /** The accessors of the Vault's mounts, which tell its logs from those of another environment. */
+  /** The accessors of this Vault's mounts, used to distinguish its logs from another environment's. */
   readonly accessors: ReadonlySet<string>
   readonly signal: AbortSignal
   readonly progress: (bytes: number) => void
@@ -40,7 +42,7 @@ export interface Surveyed {
   /** Why the logs do not cover the period. Empty if they do. */
   readonly gaps: readonly string[]
   readonly reads: readonly EntryReads[]
-  /** Reads that found no room in `reads`. They count for the verdicts all the same. */
+  /** The number of reads omitted from `reads` because of its size limit. They still count as uses of a grant. */
   readonly readsLeftOut: number
 }
 
@@ -51,7 +53,7 @@ export async function surveyLogs(granted: Granted, survey: Survey): Promise<Surv
   const usage = new Usage(granted, survey.until)
   const reads = new Map<string, EntryReads>()
   const { isActiveOnly, missing, nodes } = writers
-  const gaps = !isActiveOnly && missing > 0 ? [`there are logs of ${logs.length} of the ${nodes} nodes`] : []
+  const gaps = !isActiveOnly && missing > 0 ? [`found audit logs for only ${logs.length} of the ${nodes} nodes`] : []
   const union = new Coverage()
   const timeline = new Timeline(survey.maxSilence)
   let requests = 0
@@ -70,7 +72,7 @@ export async function surveyLogs(granted: Granted, survey: Survey): Promise<Surv
   }
 
   for (const found of logs) {
-    // It may have been rotated while the logs before it were read.
+    // Locate the log again, because it may have been rotated while the earlier logs were being read.
     const [log = found] = findLogs(found.name)
     const coverage = isActiveOnly ? union : new Coverage()
     const faults = new Set<string>()
@@ -84,19 +86,19 @@ export async function surveyLogs(granted: Granted, survey: Survey): Promise<Surv
       usage.add(record)
       if (mountAccessor) mounts.add(accessors.has(mountAccessor) ? 'own' : 'other')
       if (operation === 'delete' && outcome === 'ok' && path.startsWith('sys/audit/'))
-        faults.add('shows that an audit device was turned off')
+        faults.add('shows that an audit device was disabled')
       const isRead = operation === 'read' && (outcome === 'ok' || outcome === 'denied')
       if (isRead && path.startsWith(below) && isOfNamespace(record, namespace)) countRead(record)
     }
     const { damaged } = await readAuditLogs([log], visit, { signal, progress })
-    if (mounts.has('other') && !mounts.has('own')) faults.add('names no mount of this Vault')
+    if (mounts.has('other') && !mounts.has('own')) faults.add("does not refer to any of this Vault's mounts")
     gaps.push(
       ...[...(isActiveOnly ? [] : coverage.gaps(survey)), ...faults].map((text) => `${log.name} ${text}`),
       ...lossesOf([log], damaged),
     )
   }
   if (isActiveOnly) {
-    const name = logs.length === 1 ? logs[0]?.name : 'the union of the logs'
+    const name = logs.length === 1 ? logs[0]?.name : 'the combined audit log'
     gaps.push(
       ...union.gaps(survey).map((text) => `${name} ${text}`),
       ...timeline.gaps(writers, since).map(({ text }) => text),

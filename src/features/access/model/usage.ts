@@ -1,9 +1,9 @@
 /**
- * Finds the grants that the requests of a log need. Each rule is compiled as a policy of its own that allows everything,
- * so the server's decision names the rules that decide a path.
+ * Finds the grants that the requests in an audit log depend on. Each rule is compiled as a separate policy that allows
+ * everything, so the ACL's decision identifies the rules that govern a path.
  *
- * Invariant: in doubt a grant counts as used. A request is judged with the policies that its token had, and again with
- * those that its holder has today.
+ * Invariant: when in doubt, a grant counts as used. Each request is evaluated against the policies that its token had
+ * at the time, and again against its holder's current policies.
  */
 import type { AuditCaller, AuditRecord } from '../../../core/audit-log/index.ts'
 import type { Acl } from '../../../server/policy/acl.ts'
@@ -13,7 +13,7 @@ import { aclOf, grantedBy } from '../../../core/access/rights.ts'
 
 interface Caller {
   readonly acls: readonly Acl[]
-  /** The last uses of every holder that the caller may be. */
+  /** For each holder that the caller could be, the time at which each policy was last used. */
   readonly uses: readonly Map<string, number>[]
 }
 
@@ -21,10 +21,12 @@ const FINDS: ReadonlySet<Capability> = new Set(['read', 'list'])
 const KEPT_CALLERS = 500
 const WRITES = new Set(['create', 'update', 'patch'])
 
-/** Whether a write creates or updates depends on what is there, so the two are one grant. */
+/**
+ * Treats `create` and `update` as one grant, because which of them a write needs depends on whether the path exists.
+ */
 const useOf = (operation: string): string => (operation === 'create' ? 'update' : operation)
 
-/** The key of a token's metadata that names a holder. A log does not name the others. */
+/** The token metadata key that identifies each kind of holder. Audit logs do not identify other kinds. */
 const NAMED_BY: Readonly<Record<string, string>> = {
   AppRole: 'role_name',
   person: 'username',
@@ -51,7 +53,8 @@ export class Usage {
           policy: name,
           rule,
           gives: new Set([...rule.capabilities].map(useOf)),
-          // A request that another policy allows on the same path may depend on these.
+          // Rules with sudo, allowed parameters or a minimum wrapping TTL may be needed by requests that another policy
+          // allows on the same path.
           helps: rule.capabilities.has('sudo') || rule.parameters.allowed.size + rule.minWrappingTtl > 0,
         })),
     )
@@ -83,13 +86,19 @@ export class Usage {
     return this.#ofHolder.get(holder)?.get(policy)
   }
 
-  /** A log does not say whether a request needed sudo, so every use of its rule counts. */
+  /**
+   * Returns when a rule's capability was last used. Logs do not show whether a request needed sudo, so for sudo any use
+   * of the rule counts.
+   */
   lastOfRule(rule: PathRule, capability: Capability): number | undefined {
     const uses = this.#ofRule.get(rule)
     return capability === 'sudo' && uses?.size ? Math.max(...uses.values()) : uses?.get(useOf(capability))
   }
 
-  /** Whether the grant may be younger than the period. */
+  /**
+   * Checks whether the policy or holder was written during the period, in which case the grant may be too new to have
+   * been used.
+   */
   wasWritten(policy: string, holder?: PolicyHolder): boolean {
     return [...policyPaths(policy), ...(holder ? holderPaths(holder) : [])].some((path) => this.#written.get(path))
   }
@@ -106,7 +115,7 @@ export class Usage {
     const sets = new Map([who.policies, ...today].map((names) => [[...new Set(names)].sort().join('\n'), names]))
     const caller = {
       acls: [...sets.values()].map((names) => this.#compile(names)),
-      // A token that no login made may be the child of anybody's.
+      // A token that did not come from a login could be a child of any holder's token.
       uses: (who.kind === 'token' ? holders : [...named, ...unnamed]).flatMap((one) => this.#ofHolder.get(one) ?? []),
     }
     if (this.#callers.size === KEPT_CALLERS) this.#callers.clear()
@@ -135,5 +144,8 @@ function advance(times: Map<string, number> | undefined, key: string, time: numb
 
 const policyPaths = (name: string) => [`sys/policies/acl/${name}`, `sys/policy/${name}`]
 const holderPaths = ({ path }: PolicyHolder) => [path, `${path}/policies`].map(writtenPath)
-/** Groups are also written by id, or with their name hashed in the body. So a write to one counts for all. */
+/**
+ * Normalizes a written path. A write to any group counts for all groups, because groups can also be written by ID or
+ * with the name in the request body, which the log hashes.
+ */
 const writtenPath = (path: string) => path.toLowerCase().replace(/^(identity\/group)\/.*/, '$1')

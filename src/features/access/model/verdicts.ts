@@ -1,13 +1,16 @@
 /**
- * Says of each grant whether it can go. A grant is a policy that somebody holds. In a policy that people write
- * themselves, each capability of each rule is a grant too.
+ * Decides whether each grant can be removed. A grant is a policy attached to a holder. In policies that Plenum does not
+ * manage, each capability of each rule also counts as a grant.
  */
 import { formatPattern } from '../../../server/policy/pattern.ts'
 import { type Granted, type PolicyHolder, widestAcl } from './holders.ts'
 import type { Usage } from './usage.ts'
 
 export interface ReviewedGrant {
-  /** Only `unused` can go. `unproven` has no use in the log, which proves nothing. `kept` is needed without use. */
+  /**
+   * Only `unused` grants can be removed. `unproven` means that no use was logged but the evidence is inconclusive.
+   * `kept` means that the grant is needed even if it is never used.
+   */
   readonly verdict: 'used' | 'unused' | 'unproven' | 'kept'
   readonly policy: string
   readonly holder?: Pick<PolicyHolder, 'kind' | 'name'>
@@ -20,9 +23,9 @@ export interface ReviewedGrant {
 interface Judging {
   readonly isCovered: boolean
   readonly now: number
-  /** Plenum writes this policy, and would put a removed rule back. */
+  /** Whether Plenum manages the policy, and would therefore restore a removed rule. */
   readonly isManaged: (policy: string) => boolean
-  /** Why a policy has to stay although nobody uses it. */
+  /** Returns the reason why a policy must be kept even if it is unused. */
   readonly whyNeeded: (policy: string) => string | undefined
 }
 
@@ -32,17 +35,18 @@ export function judgeGrants(granted: Granted, usage: Usage, how: Judging): Revie
     const needed = how.whyNeeded(policy)
     if (needed !== undefined) return { policy, verdict: 'kept', why: needed }
     if (holder && limits(granted, holder, policy, how.now))
-      return { policy, verdict: 'kept', why: 'it limits what other policies allow' }
-    const why = doubt(policy, holder)
+      return { policy, verdict: 'kept', why: 'it restricts what other policies allow' }
+    const why = whyUnproven(policy, holder)
     return why === undefined ? { policy, verdict: 'unused' } : { policy, verdict: 'unproven', why }
   }
 
-  function doubt(policy: string, holder: PolicyHolder | undefined): string | undefined {
+  function whyUnproven(policy: string, holder: PolicyHolder | undefined): string | undefined {
     const rules = granted.policies.get(policy)?.rules
     if (!how.isCovered) return 'the logs do not cover the period'
     if (rules === undefined || policy === 'root') return 'its rules cannot be read'
-    if (holder && rules.some(({ path }) => path.kind === 'template')) return 'its paths depend on who asks'
-    return usage.wasWritten(policy, holder) ? 'it was written during the period' : undefined
+    if (holder && rules.some(({ path }) => path.kind === 'template'))
+      return 'its paths are templated and depend on the caller'
+    return usage.wasWritten(policy, holder) ? 'it was created or changed during the period' : undefined
   }
 
   const held = granted.holders.flatMap((holder) =>
@@ -67,7 +71,10 @@ export function judgeGrants(granted: Granted, usage: Usage, how: Judging): Revie
   return [...held, ...rules]
 }
 
-/** Whether the holder could do more without the policy: a narrow rule hides the broader ones of other policies. */
+/**
+ * Checks whether removing the policy would give the holder more access, because a specific rule overrides broader rules
+ * in other policies.
+ */
 function limits(granted: Granted, { policies }: PolicyHolder, policy: string, now: number): boolean {
   const before = widestAcl(granted, policies, now)
   const others = policies.filter((name) => name !== policy)

@@ -1,4 +1,4 @@
-/** `plenum admin`: prints the script or the Terraform module, and says what it contains. */
+/** `plenum admin`: prints the shell script or Terraform module, followed by a summary. */
 import { abridged, plural } from '../../../base/text/plural.ts'
 import type { OptionalPart } from '../../../core/admin/state.ts'
 import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'
@@ -26,15 +26,15 @@ export async function admin(options: AdminFlags, screen: Screen, format: 'vault'
   if (text !== '') screen.verbatim(text)
   screen.document({ format, text, changes, postponed })
   if (offline && hasDefaultFolder(hub.hub))
-    screen.warn(folderGrant(hub.hub), `other teams may use these default folders too: ${OWN_FOLDERS}`)
+    screen.warn(folderGrant(hub.hub), `other teams may also use these default folders: ${OWN_FOLDERS}`)
   if (withBackup === true) screen.warn(`the backup role ${backupReach(hub.hub)}`)
   if (changes.length > 0)
-    screen.say(`${plural(changes.length, 'change')} for Vault's administrator; nothing was changed`)
+    screen.say(`${plural(changes.length, 'change')} for Vault's administrator to apply; nothing has been changed yet`)
   else if (postponed.length === 0) screen.say("the hub's policies and roles in Vault match plenum.yaml")
   if (postponed.length > 0)
     screen.warn(
-      `not deleted yet, because entries have to be moved or deleted first: ${abridged(postponed, 6)}`,
-      `${changes.length > 0 ? 'after these changes, ' : ''}run \`plenum apply\`, and then \`plenum admin\` again`,
+      `deletion postponed until the related entries are moved or deleted: ${abridged(postponed, 6)}`,
+      `${changes.length > 0 ? 'after these changes, ' : ''}run \`plenum apply\`, then run \`plenum admin\` again`,
     )
   return 0
 }

@@ -2,13 +2,17 @@
 import type { Flags } from '../../../terminal/globals.ts'
 
 export const ADMIN_OPTIONS = {
-  '--offline': 'print the first setup, without asking Vault',
-  '--with-people': 'add the policies for people: review, read, replace and edit',
-  '--with-rotate': 'add the role of the rotation timer',
-  '--with-monitor': 'add the role of `plenum monitor`',
+  '--offline': 'print the initial setup without contacting Vault',
+  '--with-people': 'add the user policies: review, read, replace and edit',
+  '--with-rotate': 'add the role for scheduled rotation',
+  '--with-monitor': 'add the role for `plenum monitor`',
   '--with-backup': "add the backup role, which can read other teams' secrets",
-  '--overwrite': { help: "replace a policy or role that has one of the hub's names", conflicts: ['offline'] },
-  '--at-once': { help: 'also change team isolation in a way that interrupts running tasks', conflicts: ['offline'] },
-  '--hand-over <id>': { help: 'as for `plenum apply`', repeat: true, conflicts: ['offline'] },
+  '--overwrite': { help: 'replace existing policies or roles whose names the hub needs', conflicts: ['offline'] },
+  '--at-once': { help: 'allow team isolation changes that interrupt running tasks', conflicts: ['offline'] },
+  '--hand-over <id>': {
+    help: 'transfer this entry from a team that has not released it',
+    repeat: true,
+    conflicts: ['offline'],
+  },
 } as const
 export type AdminFlags = Flags<typeof ADMIN_OPTIONS>

@@ -6,8 +6,8 @@ export const ADMIN_COMMAND = defineCommand({
   name: 'admin',
   summary: "Print the setup that your Vault's administrator must apply",
   description:
-    "For an environment with `confined: true`, where Plenum writes no policy or role. Prints what Vault's administrator has to change as `vault` commands, or everything that the hub needs as Terraform. Changes nothing, and prints no secret.",
-  arguments: { '[format]': { help: 'the format', choices: ['vault', 'terraform'], default: 'vault' } },
+    "For environments with `confined: true`, where Plenum does not write policies or roles. Prints the changes that Vault's administrator must make as `vault` commands, or the hub's complete setup as Terraform. Changes nothing and prints no secrets.",
+  arguments: { '[format]': { help: 'output format', choices: ['vault', 'terraform'], default: 'vault' } },
   options: ADMIN_OPTIONS,
   examples: [
     'plenum admin -e prod --offline > setup.sh',

@@ -1,4 +1,4 @@
-/** `plenum adopt`, and its undoing. */
+/** `plenum adopt` and `plenum adopt --undo`. */
 import { someOf } from '../model/step.ts'
 import { adopt, type Adoption, type Proposal } from '../adopt.ts'
 import { undoAdoption } from '../undo.ts'
@@ -30,10 +30,10 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
         hidden = proposal
         showSummary(proposal, screen)
       },
-      mayRun: (setting) => may(`Run the command of ${visible(setting)} to read Airflow's database?`),
+      mayRun: (setting) => may(`Run the command in ${visible(setting)} to read Airflow's database?`),
       async approve() {
         if (hidden !== undefined && !yes && (await may('Show the diff first?'))) showProposal(hidden, screen, true)
-        return ask('Write this to Vault, and change these files?', yes, screen)
+        return ask('Apply these changes to Vault and the files?', yes, screen)
       },
     }),
   )
@@ -57,8 +57,8 @@ function results({ status, adopted, files, compared: { lookups, services }, proo
   const lines = [
     status === 'done'
       ? files.length === 0
-        ? 'Changed Vault, and no file.'
-        : `Changed ${plural(files.length, 'file', 'files')}; \`plenum adopt --undo\` puts them back.`
+        ? 'Updated Vault. No files were changed.'
+        : `Changed ${plural(files.length, 'file', 'files')}. Run \`plenum adopt --undo\` to revert.`
       : status === 'planned' || !adopted
         ? 'Nothing was changed.'
         : 'Nothing to change.',
@@ -66,17 +66,18 @@ function results({ status, adopted, files, compared: { lookups, services }, proo
   if (services.length > 0 && lookups > 0)
     lines.push(
       visible(
-        `Compared ${plural(lookups, 'lookup', 'lookups')} before and after, for ${someOf(services)}: no result changes.`,
+        `Compared ${plural(lookups, 'lookup', 'lookups')} in ${someOf(services)} before and after adoption: all results are the same.`,
       ),
     )
   if (proof === undefined) return lines
   const { dags, findings } = proof
   lines.push(
     dags === undefined
-      ? 'The DAGs were not loaded; --airflow PYTHON loads them before and after.'
+      ? 'The DAGs were not loaded. Pass --airflow PYTHON to load them before and after the changes.'
       : `Airflow loads ${plural(dags.loaded, 'DAG', 'DAGs')}.`,
   )
-  if (findings.some(({ severity }) => severity !== 'note')) lines.push('`plenum doctor` has further findings.')
+  if (findings.some(({ severity }) => severity !== 'note'))
+    lines.push('Run `plenum doctor` to see the remaining findings.')
   return lines
 }
 
@@ -87,7 +88,7 @@ async function undo(
 ): Promise<number> {
   const approve = async (files: readonly string[]): Promise<boolean> => {
     for (const file of files) screen.print(visible(file))
-    return dryRun !== true && ask('Put these files back as they were before adopt?', yes, screen)
+    return dryRun !== true && ask('Restore these files to their state before adoption?', yes, screen)
   }
   const undone = await interruptible((signal) =>
     undoAdoption(path, { environment, processEnv, consent, commandName, approve, observer: screen, signal }),
@@ -100,8 +101,8 @@ async function undo(
   for (const { where, text } of undone.left) screen.insist(visible(`x ${where}: ${text}`))
   screen.say(
     undone.left.length === 0
-      ? 'the files are back; Vault keeps its values'
-      : 'take back your edits of these places, and run it again',
+      ? 'restored the files; the values remain in Vault'
+      : 'revert your edits at the locations above, then run `plenum adopt --undo` again',
   )
   return undone.left.length === 0 ? 0 : 1
 }

@@ -1,2 +1,2 @@
-/** What other commands use of `plenum adopt`. */
+/** The prompts of `plenum adopt` that other commands reuse. */
 export { ask, showProposal } from './prompts.ts'

@@ -8,42 +8,48 @@ const STEPS = ['secrets', 'database', 'wiring', 'code', 'proof'] as const
 function parseStep(text: string, earlier: readonly AdoptStep[] = []): readonly AdoptStep[] {
   const step = STEPS.find((one) => one === text)
   if (step !== undefined) return [...earlier, step]
-  throw new InvalidArgumentError(`The steps are ${STEPS.join(', ')}.`)
+  throw new InvalidArgumentError(`Valid steps: ${STEPS.join(', ')}.`)
 }
 
 export const ADOPT_OPTIONS = {
-  '--dry-run': 'only show the diff; exit status 3 if there are changes',
-  '-y, --yes': "do not ask, not even before it connects to the project's servers or runs its _cmd settings",
-  '--all': 'show the diff, and every line of long lists',
+  '--dry-run': 'only show the diff; exit with status 3 if there are changes',
+  '-y, --yes': "skip all prompts, including before connecting to the project's servers or running its _cmd settings",
+  '--all': 'show the diff, and do not truncate long lists',
   '-f, --file <file>': {
-    help: 'the compose files or chart values that start Airflow (default: search for them)',
+    help: 'compose files or chart values files that start Airflow (default: auto-detect)',
     repeat: true,
   },
-  '--allow-dirty': 'also with changes that are not committed',
-  '--skip <step>': { help: `leave out a step: ${STEPS.join(', ')}`, parse: parseStep },
+  '--allow-dirty': 'run even if there are uncommitted changes',
+  '--skip <step>': { help: `skip a step: ${STEPS.join(', ')}`, parse: parseStep },
   '--vault <kind>': {
-    help: 'what containers read (default: service in place of a dev server)',
+    help: 'which Vault the containers use (default: service if there is a dev server to replace)',
     choices: ['service', 'embedded'],
   },
-  '--listen <host:port>': 'where that Vault listens on this machine',
-  '--vault-address <url>': 'for a chart: add this Vault to plenum.yaml, as the environment of -e',
-  '--airflow-address <url>': 'for a chart: the address of that Vault for pods',
+  '--listen <host:port>': 'local address for the Vault selected by --vault',
+  '--vault-address <url>': 'for a chart: add this Vault to plenum.yaml as the environment named by -e',
+  '--airflow-address <url>': 'for a chart: the address at which pods reach Vault',
   '--login <method>': {
-    help: 'how pods log in (default: kubernetes with --vault-address, else what plenum.yaml says)',
+    help: 'how pods log in (default: kubernetes with --vault-address, otherwise as in plenum.yaml)',
     choices: ['kubernetes', 'approle'],
   },
-  '--teams <mode>': { help: 'for a chart and a new plenum.yaml: workers and a role for each team', choices: ['apart'] },
+  '--teams <mode>': {
+    help: 'for a chart with a new plenum.yaml: give each team its own workers and role',
+    choices: ['apart'],
+  },
   ...RELEASE,
   ...KUBECTL,
-  '--wired': { help: "Airflow reads this hub's Vault already: leave its settings", conflicts: ['vault', 'listen'] },
-  '--except <pattern>': { help: 'leave these ids where they are', repeat: true },
-  '--prefer <source>': 'the source that is right where two differ',
-  '--overwrite': 'also replace other values that Vault has',
-  '--airflow-version <version>': 'where no file tells it',
-  '--provider <version>': "the HashiCorp provider that Airflow's image has already",
+  '--wired': {
+    help: "keep Airflow's settings, because it already uses this hub's Vault",
+    conflicts: ['vault', 'listen'],
+  },
+  '--except <pattern>': { help: 'do not move entries whose IDs match this pattern', repeat: true },
+  '--prefer <source>': 'the source to use when two sources have different values',
+  '--overwrite': 'overwrite different values that already exist in Vault',
+  '--airflow-version <version>': "the Airflow version, if the project's files do not specify it",
+  '--provider <version>': "version of the HashiCorp provider already installed in Airflow's image",
   '--airflow <python>': 'load the DAGs with this Python (default: the active venv, if it has Airflow)',
   '--undo': {
-    help: 'put back all files that adopt changed',
+    help: 'restore all files that adopt changed',
     conflicts: ['skip', 'vault', 'listen', 'wired', 'except'],
   },
 } as const

@@ -1,4 +1,4 @@
-/** The short forms of an adoption: what it will change, and the list with which it ends. */
+/** Prints the summaries of `plenum adopt`: the planned changes, and the final list of notes and remaining steps. */
 import { someOf, type Step } from '../model/step.ts'
 import type { Adoption, Proposal } from '../adopt.ts'
 import { visible } from '../../../base/sensitive/index.ts'
@@ -7,13 +7,13 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
 import { append } from '../../../base/collections/groups.ts'
 
-/** How many files, remarks, or commands of one step are shown without `--all`. */
+/** The maximum number of files, remarks, or commands per step to show without `--all`. */
 const MAX_LINES = 12
 
-const COPIES = ' (copies of plain environment variables, which their programs keep reading from the files)'
+const COPIES = ' (copied from ordinary environment variables; programs still read them from the files)'
 
 const IN_WORK_TREE =
-  'The only copy of the values is in .plenum, which `git clean -fdx` deletes. To move it, add `store: NAME` to plenum.yaml and run `plenum init` (docs/store.md). `plenum backup` saves a copy.'
+  'The only copy of the values is in .plenum, which `git clean -fdx` deletes. To move the store, add `store: NAME` to plenum.yaml and run `plenum init` (docs/store.md). To save a copy, run `plenum backup`.'
 
 function capped(lines: readonly string[], all: boolean, most = MAX_LINES): string[] {
   if (all || lines.length <= most + 1) return [...lines]
@@ -47,11 +47,13 @@ export function showSummary({ files, vault, remarks }: Proposal, screen: Screen)
   const places = new Map<string, string[]>()
   for (const { where, text, isDetail } of remarks)
     if (isDetail !== true && where !== 'wiring') append(places, text, where)
-  const said = [...places].map(([text, where]) => `${someOf(where)}: ${text}`)
-  for (const line of capped(said, false, 8)) screen.say(visible(`! ${line}`))
+  const messages = [...places].map(([text, where]) => `${someOf(where)}: ${text}`)
+  for (const line of capped(messages, false, 8)) screen.say(visible(`! ${line}`))
   const details = new Set(remarks.flatMap(({ where, isDetail }) => (isDetail === true ? where : []))).size
   if (details > 0)
-    screen.say(`! Left as is: ${plural(details, 'setting or read', 'settings and reads')} (--dry-run says why)`)
+    screen.say(
+      `! Not changed: ${plural(details, 'setting or lookup', 'settings and lookups')} (use --dry-run to see why)`,
+    )
 }
 
 export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): void {
@@ -64,7 +66,7 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
         ...capped(commands, all).map((command) => `       ${screen.calls(`\`${command}\``).slice(1, -1)}`),
       ]),
     )
-  const start = `To start Airflow, run in the project's folder:\n${visibleLines(next.map((line) => `  ${line}`))}`
+  const start = `To start Airflow, run these commands in the project's folder:\n${visibleLines(next.map((line) => `  ${line}`))}`
   if (adopted)
     screen.say(
       `\n${bold(status === 'planned' ? 'Without --dry-run, the project would be adopted.' : good('Adopted.'))}`,
@@ -73,7 +75,7 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
   if (next.length > 0 && !left.some(({ kind }) => kind === 'wiring' || kind === 'proof')) screen.say(`\n${start}`)
   if (adopted && adoption.isStoreInWorkTree === true) screen.say(`\n${IN_WORK_TREE}`)
   if (adopted) return
-  const title = status === 'planned' ? 'Without --dry-run, this would be left:' : bad('Not adopted:')
+  const title = status === 'planned' ? 'Without --dry-run, these steps would remain:' : bad('Not adopted:')
   screen.insist(`\n${bold(title)}\n${list(left, (index) => `${index + 1}.`)}`)
 }
 

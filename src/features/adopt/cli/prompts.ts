@@ -1,10 +1,10 @@
-/** Shows the edits of `plenum adopt` and `plenum doctor --fix`, and asks for them. */
+/** Shows the edits proposed by `plenum adopt` and `plenum doctor --fix`, and asks for confirmation. */
 import type { Proposal } from '../adopt.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 
-/** With `isData` the diff goes to stdout. */
+/** Prints the proposed diffs, findings and remarks. If `isData` is true, the diffs go to stdout. */
 export function showProposal({ files, remarks, findings }: Proposal, screen: Screen, isData: boolean): void {
   const { good, bad, bold, dim } = isData ? screen.paint : screen.newsPaint
   const painted = (line: string, index: number): string =>

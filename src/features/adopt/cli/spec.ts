@@ -6,8 +6,8 @@ export const ADOPT_COMMAND = defineCommand({
   name: 'adopt',
   summary: "Move an existing Airflow project's secrets to Vault",
   description:
-    'Shows what it will change, and asks. Then it imports the secrets into Vault, connects Airflow to it, and edits DAG code where that is safe. A value moves only if every lookup keeps its result. It ends with "Adopted.", or with "Not adopted:" and exit status 1. A second run changes nothing, and --undo puts all files back. In a clone of an adopted project, it sets up that machine.',
-  arguments: { '[path]': "the project's folder (default: this one)" },
+    'Shows the planned changes and asks for confirmation. Then imports the secrets into Vault, connects Airflow to Vault, and edits DAG code where that is safe. A value is moved only if every lookup returns the same result afterwards. Finishes by printing "Adopted.", or prints "Not adopted:" and exits with status 1. Running it again changes nothing, and --undo restores all files. In a clone of an adopted project, it sets up the local machine.',
+  arguments: { '[path]': "the project's folder (default: the current folder)" },
   options: ADOPT_OPTIONS,
   examples: ['plenum adopt --dry-run', 'plenum adopt ~/airflow --skip code', 'plenum adopt --undo'],
   run: async (options, screen, { path }) => (await import('./adopt.ts')).adoptCommand(path, options, screen),

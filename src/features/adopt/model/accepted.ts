@@ -1,4 +1,4 @@
-/** What stays as it is, because a comment silences doctor's finding on it. Pure. */
+/** Finds what adopt must leave unchanged because a comment suppresses the `plenum doctor` finding for it. Pure. */
 import { objectOfName, type Use } from '../../../sources/dags/index.ts'
 import type { DoctorFinding } from '../../doctor/index.ts'
 
@@ -6,14 +6,18 @@ const ON_READS = /^dag-(?:reads|replaces)-|^secret-read-from-environment$/
 
 export function isAcceptedRead(silenced: readonly DoctorFinding[], read: Use): boolean {
   return silenced.some(({ code, at, id }) =>
-    // That finding has one place for all parts. Its id is their password, without which they become no connection.
+    // This finding has one location for all of a connection's fields. Its ID is the password variable, without which no
+    // connection is created.
     code === 'connection-kept-as-loose-values'
       ? id === read.id
       : ON_READS.test(code) && at?.file === read.file && at.line === read.line,
   )
 }
 
-/** The connections and variables whose password may stand in one of `files`, each with its pattern for `--except`. */
+/**
+ * Returns the connections and variables whose password is allowed to remain in one of `files`, each with its `--except`
+ * pattern.
+ */
 export function acceptedEntries(
   silenced: readonly DoctorFinding[],
   files: readonly string[],
@@ -25,7 +29,7 @@ export function acceptedEntries(
   })
 }
 
-/** The names of the dev servers that may stay in this compose file. */
+/** Returns the names of the dev servers that are allowed to remain in this compose file. */
 export function acceptedServers(silenced: readonly DoctorFinding[], file: string): string[] {
   return silenced.flatMap(({ code, at, id }) => (code === 'vault-dev-server' && at?.file === file ? (id ?? []) : []))
 }

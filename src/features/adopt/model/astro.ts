@@ -1,6 +1,6 @@
 /**
- * What `astro dev start` does with a project. It merges docker-compose.override.yml into a compose file of its own, whose
- * services get `.env` as their env file. It fills in `${NAME}` from the shell alone.
+ * Models how `astro dev start` runs a project. It merges docker-compose.override.yml into its own compose file, whose
+ * services use `.env` as their env file. It expands `${NAME}` only from the shell environment.
  */
 import { NotEditable } from '../../../hub/index.ts'
 import type { Draft } from './draft.ts'
@@ -8,14 +8,17 @@ import { SharedYaml } from './shared-yaml.ts'
 
 export const ASTRO_OVERRIDE = 'docker-compose.override.yml'
 
-/** The services that run DAG code or serve it. The one that migrates the database gets no `.env`, and needs no Vault. */
+/**
+ * Returns the services that run or serve DAG code. Omits the database migration service, which does not get `.env` or
+ * need Vault.
+ */
 export function astroServices(airflow: string): string[] {
   return airflow.startsWith('2')
     ? ['scheduler', 'webserver', 'triggerer']
     : ['scheduler', 'dag-processor', 'api-server', 'triggerer']
 }
 
-/** As much of the Astro CLI's own compose file as matters for Airflow's lookups. */
+/** Returns the parts of the Astro CLI's built-in compose file that affect Airflow's lookups. */
 export function astroBase(airflow: string): string {
   const service = (name: string): object => ({
     build: '.',
@@ -27,8 +30,9 @@ export function astroBase(airflow: string): string {
 }
 
 /**
- * Plain `docker compose` merges the override into a compose file beside it too, and would refuse Astro's services, which
- * have no image there. `COMPOSE_FILE` makes it leave the override out. Call it before the override is edited.
+ * Sets `COMPOSE_FILE` so that plain `docker compose` ignores the override file. Otherwise it would merge the override
+ * into the compose file next to it, and reject Astro's services for having no image. Call this before editing the
+ * override.
  * @throws {NotEditable}
  */
 export function hideFromCompose(draft: Draft, override: string, base: string, services: readonly string[]): void {
@@ -36,9 +40,9 @@ export function hideFromCompose(draft: Draft, override: string, base: string, se
   const names = new SharedYaml(draft.read(override) || '{}').keysAt(['services'])
   const others = names.filter((name) => !services.includes(name))
   if (others.length === 0) return draft.setVariable('COMPOSE_FILE', base)
-  // With one of Astro's services in it, docker compose refuses it already.
+  // If the override already lists an Astro service, docker compose already rejects it, so adopt breaks nothing.
   if (others.length === names.length)
     throw new NotEditable(
-      `docker compose merges ${override} into ${base}, and would refuse Astro's services in it. Rename ${base}`,
+      `docker compose merges ${override} into ${base} and would reject Astro's services. Rename ${base}`,
     )
 }

@@ -1,4 +1,4 @@
-/** Finds where a chart's values configure a secrets backend today. Pure. */
+/** Finds where a chart's values currently configure a secrets backend. Pure. */
 import { AGENT_TOKEN, BACKEND, BACKEND_VARIABLE } from '../../../airflow/settings.ts'
 import type { Json } from '../../../base/sensitive/index.ts'
 import { textAt } from '../../../core/kubernetes/chart.ts'
@@ -7,13 +7,16 @@ import { isMapping, valueAt } from '../../../hub/value.ts'
 import { OLD_SECRET } from '../../../sources/clean-up/index.ts'
 
 export interface BackendSetting {
-  /** Its keys in the values. */
+  /** The setting's key path in the chart values. */
   readonly where: string
-  /** Empty if it comes from elsewhere. */
+  /** Empty if the value is defined elsewhere. */
   readonly value: string
 }
 
-/** Without what points at Plenum's agent. The name of Vault's backend counts only alone: it then reads its default paths. */
+/**
+ * Returns the backend settings, except those that point to `plenum agent`. The Vault backend's class name is included
+ * only if there is no other setting, since the backend then uses its default paths.
+ */
 export function backendSettings(values: Json): BackendSetting[] {
   const all = settingsBelow(values, []).filter(({ value }) => value !== '{}')
   const others = all.filter(({ value }) => value !== BACKEND)
@@ -25,7 +28,7 @@ function settingsBelow(value: Json, keys: readonly string[]): BackendSetting[] {
   if (typeof value === 'string') {
     const isOption = /^config\.(?:secrets\.|workers\.secrets_)backend/.test(where)
     if (isOption) return value === '' ? [] : [{ where, value }]
-    // Adopt does not edit variables inside a text.
+    // Report variables inside a string with an empty value, because adopt does not edit them.
     const isVariable =
       where !== 'airflowLocalSettings' && /^[^#\n]*AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/m.test(value)
     return isVariable ? [{ where, value: '' }] : []
@@ -38,7 +41,10 @@ function settingsBelow(value: Json, keys: readonly string[]): BackendSetting[] {
   return isMapping(value) ? Object.entries(value).flatMap(([key, one]) => settingsBelow(one, [...keys, key])) : []
 }
 
-/** A variable would hide the settings in `config`. The lists of worker sets are left to `chartChanges`. */
+/**
+ * Returns changes that remove backend environment variables, which would override the settings in `config`.
+ * `chartChanges` handles those in worker sets.
+ */
 export function withoutBackendVariables(values: Json, keys: readonly string[] = []): ValueChange[] {
   const value = valueAt(values, keys)
   if (isMapping(value)) return Object.keys(value).flatMap((key) => withoutBackendVariables(values, [...keys, key]))

@@ -1,4 +1,4 @@
-/** The values files of one release, read and changed as the one tree that Helm makes of them. Pure. */
+/** Reads and edits a release's values files as the single tree that Helm merges them into. Pure. */
 import { isSameJson, type Json } from '../../../base/sensitive/index.ts'
 import type { ValueChange } from '../../../core/kubernetes/chart-values.ts'
 import { isMapping, type Mapping, valueAt, withValue } from '../../../hub/value.ts'
@@ -8,20 +8,20 @@ import { readValues, rewriteValues } from './helm-yaml.ts'
 
 type Files = Pick<Deployment, 'files' | 'chart'>
 
-/** The values of Airflow's chart, also where that is a part of another chart. @throws {NotEditable} */
+/** Returns the merged values of the Airflow chart, even if it is a subchart. @throws {NotEditable} */
 export function chartValues(draft: Draft, { files, chart }: Files): Json {
   const all = files.map((file) => readValues(file, draft.read(file)))
   return valueAt(mergedValues(all), chart?.root ?? []) ?? {}
 }
 
-/** Changes only the last file, which wins. @throws {NotEditable} */
+/** Applies the changes to the last values file only, since it takes precedence. @throws {NotEditable} */
 export function changeValues(draft: Draft, { files, chart }: Files, changes: readonly ValueChange[]): void {
   const file = files.at(-1) ?? ''
   const all = files.map((one) => readValues(one, draft.read(one)))
   const below = mergedValues(all.slice(0, -1))
   const wanted = changes.reduce<Mapping>((own, change) => {
     const keys = [...(chart?.root ?? []), ...change.keys]
-    // Helm takes null as the removal of an earlier value.
+    // In Helm, null removes a value that an earlier file sets.
     const value = change.value === undefined && valueAt(below, keys) !== undefined ? null : change.value
     return isSameJson(valueAt(own, keys), value) ? own : withValue(own, keys, value)
   }, all.at(-1) ?? {})

@@ -1,4 +1,4 @@
-/** Writes into plenum.yaml the Vault of a release, and the service accounts with which its pods log in. Pure. */
+/** Adds a release's Vault, and the service accounts that its pods log in with, to plenum.yaml. Pure. */
 import { POD_FILES } from '../../../airflow/index.ts'
 import type { Json } from '../../../base/sensitive/index.ts'
 import type { Release } from '../../../core/kubernetes/chart.ts'
@@ -11,15 +11,19 @@ import { inOneLine } from '../../../hub/yaml-edit.ts'
 
 export interface VaultOptions {
   readonly environment: string
-  /** Adds this Vault to plenum.yaml, as the chosen environment. */
+  /** Adds this Vault to plenum.yaml as the selected environment. */
   readonly vaultAddress?: string | undefined
-  /** The address at which pods reach that Vault, if it is another. */
+  /** The address at which pods reach Vault, if it differs from `vaultAddress`. */
   readonly airflowAddress?: string | undefined
-  /** Only for a new plenum.yaml. */
+  /** The team isolation mode. Applies only to a new plenum.yaml. */
   readonly teams?: 'apart' | undefined
 }
 
-/** `isNew`: the text is that of a new file, whose embedded `dev` nobody has used. @throws {NotEditable} */
+/**
+ * Applies the Vault options to the text of plenum.yaml. If `isNew` is true, the file is new, so its unused embedded
+ * `dev` environment can be removed.
+ * @throws {NotEditable}
+ */
 export function withVaultOptions(original: string, options: VaultOptions, isNew: boolean): string {
   const { environment, vaultAddress, airflowAddress, teams } = options
   const keys = ['environments', environment, 'vault']
@@ -38,15 +42,18 @@ export interface Logins {
   readonly environment: string
   readonly release: Release
   readonly namespace: string
-  /** Undefined if plenum.yaml has none yet. */
+  /** The login for Airflow's central role. Undefined if plenum.yaml does not define one yet. */
   readonly central: PlatformLogin | undefined
-  /** The teams that have workers. `isOpen`: it has neither a login nor credentials. */
+  /** The teams that have workers. `isOpen` is true if a team has neither a login nor credentials yet. */
   readonly teams: readonly { readonly project: string; readonly queue: string; readonly isOpen: boolean }[]
 }
 
 const AUDIENCE = 'vault'
 
-/** Only adds. What an existing role admits stays. @throws {NotEditable} */
+/**
+ * Adds the release's logins to the text of plenum.yaml. Never removes an account that an existing role allows.
+ * @throws {NotEditable}
+ */
 export function withLogins(original: string, { environment, release, namespace, central, teams }: Logins): string {
   const keys = ['environments', environment, 'vault']
   const accounts = accountsBesideTeams(
@@ -73,22 +80,23 @@ export function withLogins(original: string, { environment, release, namespace, 
     text = setValue(text, place, [...new Set([writtenAt(text, place) ?? [], items].flat())])
   }
   if (central === undefined) text = withBlock(text, [...keys, 'airflow_auth'], login(accounts))
-  // The JWT of another issuer says nothing about accounts.
+  // A JWT from a non-Kubernetes issuer does not identify service accounts, so there is nothing to add.
   else if (serviceAccountsOf(central).length === 0) return text
-  // Another namespace may be a typing error, so the wiring asks for a decision.
+  // A different namespace may be a typo, so leave it out. The user is asked to resolve it when the chart is connected.
   else if (!serviceAccountsOf(central).some(({ name }) => admitsAccount(central, { namespace, name }))) return text
   else if (lacking.length > 0 && central.kind === 'jwt') add('subject', lacking.map(subject))
   else if (lacking.length > 0) add('service_accounts', lacking)
   for (const { project, queue } of teams.filter(({ isOpen }) => isOpen)) {
     const usual = teamAccount(queue, release)
-    // No account may have two roles, and a pattern such as `airflow-*` would admit the usual one.
+    // A service account must not match two roles, and a pattern such as `airflow-*` would match the team's default
+    // account name.
     const isTaken = central !== undefined && admitsAccount(central, { namespace, name: usual })
     text = withBlock(text, [...keys, 'team_auth', project], login([isTaken ? `team-${setNameOf(queue, {})}` : usual]))
   }
   return text
 }
 
-/** With a line for each key. */
+/** Inserts a mapping in YAML block style, with one line per key. */
 function withBlock(text: string, keys: readonly string[], value: Json): string {
   const branch = (one: Json): Parameters<typeof insertKeys>[1] =>
     new Map(Object.entries(one ?? {}).map(([key, below]) => [key, isMapping(below) ? branch(below) : inline(below)]))

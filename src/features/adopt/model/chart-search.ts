@@ -1,6 +1,6 @@
 /**
- * Finds the values files of a repository's Helm releases. A `helm upgrade` command in a script or README is the best
- * witness. Without one, `values.yaml` comes first and the file of the environment after it. Pure.
+ * Finds the values files of a repository's Helm releases. The best evidence is a `helm upgrade` command in a script or
+ * README. Without one, the order is assumed to be `values.yaml`, then the environment's file. Pure.
  */
 import { posix } from 'node:path'
 import type { Json } from '../../../base/sensitive/index.ts'
@@ -16,7 +16,7 @@ export interface Tree {
   read(path: string): string | undefined
 }
 
-/** For each of some paths, whether its name says that it belongs to the chosen environment, or to another one. */
+/** Classifies each path, by its name, as belonging to the selected environment or to another one. */
 export type EnvironmentOf = (paths: readonly string[]) => ReadonlyMap<string, 'ours' | 'other'>
 
 export function chartsIn(tree: Tree, environmentOf: EnvironmentOf): Deployment[] {
@@ -58,7 +58,7 @@ export function chartsIn(tree: Tree, environmentOf: EnvironmentOf): Deployment[]
   })
 }
 
-/** Each narrows the choice, unless nothing would be left. */
+/** Filters applied in order to narrow down the candidates. A filter is skipped if it would remove all of them. */
 const PREFERENCES: readonly ((one: {
   environment: string | undefined
   isNamed: boolean
@@ -74,12 +74,15 @@ function lastOf(files: readonly string[]): string {
   return files.at(-1) ?? ''
 }
 
-/** Undefined if these are no values for Airflow. `shared` are those of `files` that other releases use too. */
+/**
+ * Describes the release that uses `files`, or returns undefined if they are not Airflow chart values. `shared` lists
+ * the files that other releases also use.
+ */
 export function releaseOf(tree: Tree, files: readonly string[], shared: readonly string[]): Deployment | undefined {
   const chart = chartOf(tree, files)
   if (chart === undefined) return undefined
   const commands = helmCommands(tree).filter((one) => lastOf(one.files) === lastOf(files))
-  // Adopt records the user's flags in the file itself.
+  // Prefer a command inside the values file itself, because adopt records the user's flags there.
   const command = commands.find(({ script }) => script === lastOf(files)) ?? commands[0]
   const local = files.map((file) => posix.join(file, '../Chart.yaml')).find((path) => tree.paths.includes(path))
   const source = command?.source ?? (local === undefined ? undefined : `./${posix.dirname(local)}`)
@@ -96,7 +99,7 @@ export function releaseOf(tree: Tree, files: readonly string[], shared: readonly
   }
 }
 
-/** That of Airflow's chart, which may be a dependency. */
+/** Reads the version of the Airflow chart from a Chart.yaml, where it may be a dependency. */
 function versionInChart(text: string): string | undefined {
   const own = readable([text])
   const dependencies = [valueAt(own, ['dependencies']) ?? []].flat()
@@ -104,7 +107,7 @@ function versionInChart(text: string): string | undefined {
   return VERSION.exec(textAt(chart, ['version']) ?? '')?.[0]
 }
 
-/** Undefined if one is no YAML mapping. */
+/** Parses and merges values files. Returns undefined if any of them is not a YAML mapping. */
 function readable(texts: readonly string[]): Json | undefined {
   try {
     return mergedValues(texts.map((text) => readValues('', text)))
@@ -123,7 +126,7 @@ function baseBeside({ paths }: Tree, path: string): string | undefined {
   return ['values.yaml', 'values.yml'].map((name) => posix.join(path, '..', name)).find((one) => paths.includes(one))
 }
 
-/** A copy of Airflow's chart, whose values.yaml has the defaults. */
+/** Checks whether the file is in a vendored copy of the Airflow chart, where values.yaml contains the defaults. */
 function hasTemplates({ paths }: Tree, file: string): boolean {
   return paths.some((path) => path.startsWith(`${posix.join(file, '../templates/scheduler')}/`))
 }
@@ -133,7 +136,7 @@ const OFFICIAL = [
   'webserverSecretKey webserverSecretKeySecretName data.metadataConnection data.metadataSecretName config.core',
   'migrateDatabaseJob createUserJob webserver.defaultUser enableBuiltInSecretEnvVars',
 ].flatMap((line) => line.split(' '))
-/** The User-Community chart's and Bitnami's. */
+/** Keys that identify the User-Community and Bitnami charts. */
 const OTHER = [
   'airflow.config.AIRFLOW__',
   'airflow.legacyCommands',
@@ -148,7 +151,7 @@ function chartOf(tree: Tree, files: readonly string[]): Pick<Chart, 'root' | 'is
   if (texts.some((text) => /^(?:apiVersion|services|jobs):/m.test(text))) return undefined
   const values = readable(texts)
   if (values === undefined) {
-    // Adopt says later why it cannot edit them.
+    // Accept unparsable files that look like chart values. Adopt reports later why it cannot edit them.
     const looksOfficial = texts.some((text) => /^(?:executor|airflowVersion|defaultAirflowTag):/m.test(text))
     return looksOfficial ? { root: [], isOfficial: true } : undefined
   }

@@ -1,6 +1,6 @@
 /**
- * Decides which pods need a connection or variable when teams are apart. A team's tasks run with its role. Everything
- * else runs with the central role, which reads only what is shared with all. Pure.
+ * Decides which pods need a connection or variable when teams are isolated. A team's tasks run with the team's role.
+ * Everything else runs with the central role, which can read only entries shared with all teams. Pure.
  */
 import { teamOfDagFile } from '../../../core/kubernetes/team-policy.ts'
 import type { DeclaredEntry } from '../../../hub/index.ts'
@@ -10,9 +10,11 @@ import { matchesText } from '../../../sources/read/patterns.ts'
 export interface Code {
   readonly uses: readonly Use[]
   readonly files: readonly CodeFile[]
-  /** The folder of the repository that is Airflow's DAG folder, if the values say so. */
+  /** The repository folder that Airflow uses as its DAG folder, if the chart values specify one. */
   readonly dagFolder: string | undefined
-  /** The chart's `config` as JSON. Options such as `remote_log_conn_id` name a connection for every process. */
+  /**
+   * The chart's `config` as JSON. Options such as `remote_log_conn_id` refer to a connection that every process needs.
+   */
   readonly config: string
   readonly teams: readonly string[]
 }
@@ -20,7 +22,7 @@ export interface Code {
 export interface Reader {
   /** Undefined for the central role. */
   readonly team: string | undefined
-  /** Ends the sentence "It is needed by". */
+  /** A phrase that describes the client. It follows the words "needed by" in messages. */
   readonly why: string
 }
 
@@ -38,7 +40,7 @@ export function readersOf({ kind, id }: Entry, code: Code): Reader[] {
   ]
 }
 
-/** The least sharing that serves all readers. Undefined if the owner is the only one. */
+/** Returns the narrowest sharing that covers every client of the entry. Undefined if only the owning team reads it. */
 export function sharingFor(entry: Entry, code: Code): DeclaredEntry['sharedWith'] {
   if (entry.kind === 'secret') return undefined
   const readers = readersOf(entry, code).map(({ team }) => team)
@@ -47,7 +49,7 @@ export function sharingFor(entry: Entry, code: Code): DeclaredEntry['sharedWith'
   return others.length === 0 ? undefined : others
 }
 
-/** The first reader that does not get a declared entry. */
+/** Returns the first client that needs a declared entry but does not have access to it. */
 export function refusedReader(entry: Entry & Pick<DeclaredEntry, 'sharedWith'>, code: Code): Reader | undefined {
   const { project, sharedWith = [] } = entry
   if (sharedWith === 'all') return undefined
@@ -64,7 +66,7 @@ function readersOfUse(use: Use, code: Code): Reader[] {
   const defining = (file: CodeFile): boolean =>
     use.dags.some((dag) => [`"${dag}"`, `'${dag}'`, `def ${dag}(`].some((text) => file.text.includes(text)))
   const dagFiles = [...own, ...code.files.filter(defining)].filter(({ text }) => /\bDAG\(|@(?:\w+\.)?dag\b/.test(text))
-  if (dagFiles.length === 0) return [{ team: undefined, why: `code outside of a team's DAGs (${place})` }]
+  if (dagFiles.length === 0) return [{ team: undefined, why: `code outside any team's DAGs (${place})` }]
   const texts = [...own, ...dagFiles].map(({ text }) => text)
   if (texts.some((text) => IS_DEFERRED.test(text)) || /default_deferrable":"?true/i.test(code.config))
     return [{ team: undefined, why: `the triggerer (${place})` }]

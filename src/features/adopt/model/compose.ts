@@ -1,7 +1,8 @@
 /**
- * The edits of compose files that connect Airflow's services to Vault, and remove dev servers. Pure.
+ * Edits compose files to connect Airflow's services to Vault and remove Vault dev servers. Pure.
  *
- * Invariant: every other service means afterwards what it meant before, so none gets Airflow's credentials.
+ * Invariant: the effective configuration of every other service is unchanged, so none of them gets Airflow's
+ * credentials.
  */
 import { NotEditable } from '../../../hub/index.ts'
 import { isMapping } from '../../../hub/value.ts'
@@ -10,27 +11,27 @@ import { SharedYaml } from './shared-yaml.ts'
 import { NotWirable } from './step.ts'
 
 export interface ComposeWiring {
-  /** The names of Airflow's services, and those of the dev servers. */
+  /** The names of Airflow's services. */
   readonly airflow: readonly string[]
   readonly devServers: readonly string[]
-  /** As they are to be written. */
+  /** The environment variables to set, exactly as they will be written. */
   readonly settings: ReadonlyMap<string, string>
   readonly mounts: readonly { readonly source: string; readonly target: string }[]
   /** An env file that `plenum up` writes. */
   readonly envFile: string | undefined
-  /** The name by which containers reach this machine, if their Vault runs there. */
+  /** The hostname that containers use to reach this machine, if Vault runs on it. */
   readonly host: string | undefined
-  /** Those of a Vault that is added to the first file. */
+  /** The services of a new Vault, which are added to the first compose file. */
   readonly services: Readonly<Record<string, Json>>
   readonly volumes: readonly string[]
-  /** Whether a dev server has to stay, for a reason outside of the compose files. */
+  /** Whether a dev server must be kept for a reason outside the compose files. */
   readonly stays: (server: string) => boolean
 }
 
-/** Earlier versions mounted the credentials at the path that this variable of `.env` has. */
+/** Earlier Plenum releases mounted the credentials from the path in this `.env` variable. */
 export const OLD_FOLDER_VARIABLE = 'PLENUM_PROJECT_FOLDER'
 
-/** The settings that choose a secrets backend and give it its arguments. */
+/** Matches the settings that select a secrets backend and pass its arguments. */
 export const BACKEND_SETTING: RegExp = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/
 
 export function environmentOf(yaml: SharedYaml, service: string): Map<string, string> {
@@ -40,7 +41,7 @@ export function environmentOf(yaml: SharedYaml, service: string): Map<string, st
   return new Map(yaml.listAt(keys).map((item) => [nameOf(item), textOf(item).replace(/^[^=]*=?/, '')]))
 }
 
-/** The wirings of a project's files differ only in their paths. */
+/** A compose file and the Vault settings to add to it. The settings differ between files only in their paths. */
 interface ComposeFile {
   readonly text: string
   readonly wiring: ComposeWiring
@@ -48,13 +49,17 @@ interface ComposeFile {
 
 const EDITED_KEYS = ['environment', 'volumes', 'extra_hosts', 'env_file', 'depends_on']
 
-/** Each service is wired in the first file whose lines for it count, and else in the first file. @throws {NotEditable} */
+/**
+ * Returns the edited compose files. Each service is edited in the first file whose definition of it takes effect, or
+ * otherwise in the first file.
+ * @throws {NotEditable}
+ */
 export function wireCompose(files: readonly ComposeFile[]): string[] {
   try {
     return wired(files, true)
   } catch (error) {
     if (!(error instanceof NotEditable)) throw error
-    // Other services may share the base, so each of Airflow's gets lines of its own.
+    // Other services may share the YAML anchor, so retry with separate settings for each Airflow service.
     return wired(files, false)
   }
 }
@@ -69,7 +74,7 @@ function wired(given: readonly ComposeFile[], addsToBase: boolean): string[] {
   const wiringOf = (yaml: SharedYaml): ComposeWiring => given[files.indexOf(yaml)]?.wiring ?? wiring
   for (const name of airflow) {
     const file = having(name).findLast((yaml) => replacesEarlier(yaml, name)) ?? having(name)[0] ?? main
-    // A copy of the environment would be a copy of its secrets.
+    // Never copy `environment`, because that would duplicate its secrets.
     for (const key of addsToBase ? [] : EDITED_KEYS) file.unshare(['services', name, key], key !== 'environment')
     wireService(file, name, wiringOf(file))
     for (const yaml of having(name)) dropOldWiring(yaml, name, wiringOf(yaml))
@@ -78,7 +83,7 @@ function wired(given: readonly ComposeFile[], addsToBase: boolean): string[] {
     const before = new SharedYaml(given[index]?.text ?? '')
     for (const name of before.keysAt(['services']))
       if (!airflow.includes(name) && !isSameJson(before.at(['services', name]), yaml.at(['services', name])))
-        throw new NotEditable(`the service ${name} shares an anchor with Airflow, and would change with it`)
+        throw new NotEditable(`the service ${name} shares a YAML anchor with Airflow and would be changed too`)
   }
   for (const name of devServers)
     if (!wiring.stays(name) && !files.some((yaml) => isNeeded(yaml, name, name in services)))
@@ -88,12 +93,15 @@ function wired(given: readonly ComposeFile[], addsToBase: boolean): string[] {
   return files.map(({ text }) => text)
 }
 
-/** Whether a tag drops what earlier files give this service. @throws {NotEditable} for one that allows no addition. */
+/**
+ * Checks whether a YAML tag discards what earlier files define for this service.
+ * @throws {NotEditable} for `!reset`, which would discard new settings too.
+ */
 function replacesEarlier(yaml: SharedYaml, service: string): boolean {
   const parts = [[], ['volumes'], ['extra_hosts'], ['environment'], ['env_file']]
   const tags = parts.map((keys) => yaml.tagAt(['services', service, ...keys]))
   if (tags.includes('!reset'))
-    throw new NotEditable(`!reset in the service ${service} would drop the settings for Vault`)
+    throw new NotEditable(`!reset in the service ${service} would discard the Vault settings`)
   return tags.includes('!override')
 }
 
@@ -103,7 +111,7 @@ function addServices(yaml: SharedYaml, { services, volumes }: ComposeWiring, net
       yaml.set(['services', name], service)
       if (networks.length > 0) yaml.set(['services', name, 'networks'], [...new Set([...networks, 'default'])])
     } else if (!volumes.every((volume) => written(yaml, name, 'volumes').includes(volume)))
-      throw new NotEditable(`another service has the name ${name}`)
+      throw new NotEditable(`a service named ${name} already exists`)
   }
   for (const name of volumes) if (yaml.at(['volumes', name]) === undefined) yaml.set(['volumes', name], {})
 }
@@ -111,7 +119,7 @@ function addServices(yaml: SharedYaml, { services, volumes }: ComposeWiring, net
 function wireService(yaml: SharedYaml, name: string, wiring: ComposeWiring): void {
   const at = (...keys: string[]): string[] => ['services', name, ...keys]
   if (yaml.at(at('network_mode')) !== undefined && Object.keys(wiring.services).length > 0)
-    throw new NotWirable(`${name} has a network_mode, and would not reach a Vault service`, [
+    throw new NotWirable(`${name} sets network_mode, so it could not reach a Vault compose service`, [
       'plenum adopt --allow-dirty --vault embedded',
     ])
   for (const [setting, value] of wiring.settings) setEnvironment(yaml, name, setting, value)
@@ -131,7 +139,9 @@ function wireService(yaml: SharedYaml, name: string, wiring: ComposeWiring): voi
   }
 }
 
-/** Removes what led to a dev server, to another environment, or to the mounts that earlier versions wrote. */
+/**
+ * Removes settings that point to a dev server or another environment, and mounts written by earlier Plenum releases.
+ */
 function dropOldWiring(yaml: SharedYaml, name: string, wiring: ComposeWiring): void {
   const at = (...keys: string[]): string[] => ['services', name, ...keys]
   for (const setting of environmentOf(yaml, name).keys())
@@ -152,7 +162,9 @@ function dropOldWiring(yaml: SharedYaml, name: string, wiring: ComposeWiring): v
   }
 }
 
-/** `undefined` removes the variable, and `null` leaves its name alone. */
+/**
+ * Sets a service's environment variable. `undefined` removes the variable, and `null` writes its name without a value.
+ */
 export function setEnvironment(
   yaml: SharedYaml,
   service: string,
@@ -168,7 +180,7 @@ export function setEnvironment(
   else yaml.set([...keys, name], value)
 }
 
-/** Whether something still waits for this server, or has its address. */
+/** Checks whether another service still depends on this server or refers to its address. */
 function isNeeded(yaml: SharedYaml, server: string, isNameKept: boolean): boolean {
   return yaml.keysAt(['services']).some((name) => {
     if (name === server) return false
@@ -185,7 +197,7 @@ function namesAt(yaml: SharedYaml, keys: readonly string[]): string[] {
   return isMapping(yaml.at(keys)) ? yaml.keysAt(keys) : yaml.listAt(keys).map(textOf)
 }
 
-/** Parts of a service as JSON, to search in. */
+/** Returns the given keys of a service as JSON, for substring searches. */
 function written(yaml: SharedYaml, service: string, ...keys: readonly string[]): string {
   return keys.map((key) => JSON.stringify(yaml.at(['services', service, key]))).join('')
 }

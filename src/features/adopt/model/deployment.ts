@@ -2,28 +2,34 @@
 import { posix } from 'node:path'
 
 export interface Deployment {
-  /** `elsewhere`: by nothing that Plenum edits: from a shell, by a managed service, or from a plain Dockerfile. */
+  /**
+   * How Airflow is started. `elsewhere` means by something that Plenum does not edit: a shell, a managed service, or a
+   * plain Dockerfile.
+   */
   readonly kind: 'compose' | 'astro' | 'cfg' | 'helm' | 'elsewhere'
-  /** The folder of its files and its `.env`, relative to the project. */
+  /** The folder that contains the deployment's files and `.env`, relative to the project. */
   readonly home: string
-  /** The compose files in their order, the chart's values files in Helm's order, or airflow.cfg. Relative to the project. */
+  /** The compose files or chart values files in the order they are applied, or airflow.cfg. Relative to the project. */
   readonly files: readonly string[]
-  /** The compose files that those include. */
+  /** The compose files that `files` pull in with `include`. */
   readonly included?: readonly string[]
-  /** Whether docker compose needs `-f` to find them. */
+  /** Whether docker compose needs `-f` to find `files`. */
   readonly isNamed?: boolean
-  /** The files of the repository's other Airflows. */
+  /** The files of other Airflow deployments in the repository. */
   readonly others?: readonly string[]
   readonly chart?: Chart
 }
 
 export interface Chart {
-  /** The keys below which its values are, if it is a part of another chart. */
+  /** The key path of the Airflow chart's values, if it is a subchart. */
   readonly root: readonly string[]
   readonly isOfficial: boolean
-  /** The values files that other releases build on. */
+  /** The values files that other releases also use. */
   readonly shared: readonly string[]
-  /** As a `helm` command of the repository has them. `source` is the chart's name, or its folder after `./`. */
+  /**
+   * The release details, as found in a `helm` command in the repository. `source` is the chart's name, or its folder
+   * prefixed with `./`.
+   */
   readonly release: string | undefined
   readonly namespace: string | undefined
   readonly source: string | undefined
@@ -31,16 +37,16 @@ export interface Chart {
 }
 
 export interface Candidate extends Deployment {
-  /** It has the settings that an earlier adoption wrote. */
+  /** Whether the deployment already has Vault settings from an earlier adoption. */
   readonly isWired: boolean
 }
 
 const NOWHERE: Deployment = { kind: 'elsewhere', home: '.', files: [] }
-/** Folders whose files seldom start the Airflow that people work with. */
+/** Folders that rarely contain the main Airflow deployment. */
 const ASIDE = /(?:^|\/)(?:\.[^/]+|tests?|examples?|docs?|archived?|old|backups?|templates?)\//
 const KINDS = ['astro', 'compose', 'helm', 'cfg', 'elsewhere']
 
-/** The best candidates. With more than one, the user has to choose. */
+/** Returns the best candidates. If there is more than one, the user must choose. */
 export function chooseDeployment(candidates: readonly Candidate[]): readonly [Deployment, ...Deployment[]] {
   let best = candidates
   for (const rank of RANKS) {
@@ -55,7 +61,7 @@ export function chooseDeployment(candidates: readonly Candidate[]): readonly [De
   ]
 }
 
-/** The earlier one decides, and the lower number wins. */
+/** Ranking criteria, in order of priority. The candidate with the lowest number wins. */
 const RANKS: readonly ((one: Candidate) => number)[] = [
   ({ isWired }) => Number(!isWired),
   ({ home }) => Number(ASIDE.test(`${home}/`)),
@@ -67,7 +73,7 @@ const RANKS: readonly ((one: Candidate) => number)[] = [
   ({ files: [file = ''] }) => Number(/(?:^|[^a-z])(?:prod|production|staging|ci|test)(?:[^a-z]|$)/i.test(file)),
 ]
 
-/** The start of each `docker compose` command, for a shell in the deployment's folder. */
+/** Returns the prefix for `docker compose` commands run from the deployment's folder. */
 export function composeWords({ home, files, isNamed }: Deployment): string[] {
   return ['docker', 'compose', ...(isNamed === true ? files.flatMap((file) => ['-f', posix.relative(home, file)]) : [])]
 }

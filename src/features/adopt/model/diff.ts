@@ -1,9 +1,9 @@
 /**
- * The difference between two texts of a file: as hunks for the undo record, and as a diff for people. Pure.
+ * Compares two versions of a file, producing hunks for the undo record and a redacted diff for display. Pure.
  *
- * Invariant: the diff does not depend on recognising a secret. Of settings it shows the names, and the values that
- * Plenum wrote. Of Python it shows the code without numbers and comments, and in strings only
- * the names that the edits are about. No line of a multi-line value is shown, and no unchanged line.
+ * Invariant: redaction does not rely on recognising secrets. For settings, the diff shows names, and only the values
+ * that Plenum wrote. For Python, it shows code without numbers or comments, and inside strings only the names that the
+ * edits concern. It never shows unchanged lines or any line of a multi-line value.
  */
 import { diffArrays } from 'diff'
 import { hiddenDiff } from '../../../sources/clean-up/diff.ts'
@@ -29,7 +29,10 @@ export function hunksBetween(before: string, after: string): Hunk[] {
   return hunks
 }
 
-/** `names` are the ids, keys and variables that may be shown in Python's strings. With `ownText`, a new line shows its value only if that text has it. */
+/**
+ * Returns the redacted diff. `names` lists the IDs, keys and variables that may appear in Python strings. If `ownText`
+ * is given, an added line shows its value only if `ownText` contains that line.
+ */
 export function shownDiff(
   path: string,
   before: string,
@@ -59,7 +62,10 @@ export function shownDiff(
   return hiddenDiff(onOneLine(path), before, edits)
 }
 
-/** Values that a release inherits are copied to new lines, so a new line is not always Plenum's own. */
+/**
+ * Redacts every line that Plenum did not generate. Added lines can contain secrets, because a release's inherited
+ * values are copied into them.
+ */
 function ownLinesOnly(path: string, text: string, ownText: string): string[] {
   const own = new Set(linesOf(ownText).map((line) => line.trim()))
   const lines = linesOf(text)
@@ -69,7 +75,7 @@ function ownLinesOnly(path: string, text: string, ownText: string): string[] {
   })
 }
 
-/** `shown` has one item for each line of `text`. */
+/** Redacts the lines of multi-line values. `shown` has one item for each line of `text`. */
 function withoutValueLines(path: string, text: string, shown: readonly string[]): string[] {
   const inValue = valueLines(path, text)
   return shown.map((line, index) => {
@@ -82,7 +88,7 @@ function indentAlone(line: string): string {
   return line.replace(/\S.*/s, '…')
 }
 
-/** What looks less like a name may be a line of a key in base64. */
+/** Matches a setting's name. The pattern is strict, because a looser match could be a line of a base64-encoded key. */
 const NAME = /^\s*(?:- |export )?["']?(?:[A-Z]*_[A-Z\d_]+["']?\s*[=:] ?|[a-z_-]+["']?(?::(?: |$)| = ))/
 
 function nameAlone(line: string): string {
@@ -91,10 +97,13 @@ function nameAlone(line: string): string {
   return name === text || /^[\s{}[\],]*$/.test(text) ? text : `${name}…`
 }
 
-/** A new line is Plenum's own, unless it has only moved, escapes a `$`, or lists several things as a removed one did. */
+/**
+ * Redacts added lines that may contain user values: lines that were only moved, that escape a `$`, or that repeat list
+ * items from a removed line. Other added lines are Plenum's own.
+ */
 function hiddenSettings(path: string, after: string, hunks: readonly Hunk[]): string[] {
   const removed = hunks.flatMap(({ before }) => linesOf(before)).map((line) => line.trim())
-  // The old form of a line nearly always stands in the same hunk. Long words are hidden wherever it stands.
+  // A line's previous version is almost always in the same hunk. As a fallback, hide long words from any removed line.
   const longWords = new Set(removed.flatMap((line) => line.match(WORD) ?? []).filter((word) => word.length >= 8))
   const oldLines = new Set(removed)
   return linesOf(after).map((line, index) => {
@@ -113,13 +122,16 @@ function hiddenSettings(path: string, after: string, hunks: readonly Hunk[]): st
 
 const WORD = /[^\s"'`,:=(){}[\]\\]+/g
 
-/** It goes by the syntax tree, because an f-string may hold strings in its own kind of quotes. */
+/**
+ * Redacts strings, comments and numbers in Python code. Uses the syntax tree, because an f-string can contain nested
+ * strings with the same quotes.
+ */
 function hiddenPython(code: string, root: Node, names: readonly string[]): string {
   const known = new Set(names)
   const isKnown = (word: string): boolean =>
     known.has(word) || /^(?:(?:var\.(?:value|json)|conn)\.[\w.]+|[a-z_]*conn_id)$/.test(word)
   const knownWords = (text: string): string => text.replaceAll(WORD, (word) => (isKnown(word) ? word : '…'))
-  // In a string of several lines, only a template can hold a name that an edit is about.
+  // In a multi-line string, only lines with a Jinja template can contain a name that an edit concerns.
   const hiddenLine = (line: string): string => (line.includes('{{') ? knownWords(line) : indentAlone(line))
   const hidden = (text: string): string =>
     text.includes('\n') ? text.split('\n').map(hiddenLine).join('\n') : knownWords(text)

@@ -1,34 +1,40 @@
-/** A project's files as they will be. Every step edits the draft, so that one diff shows all before anything is written. */
+/**
+ * The pending edits to a project's files. Every step edits this draft, so that one diff shows all changes before
+ * anything is written.
+ */
 import { posix } from 'node:path'
 import { setVariable } from '../../../sources/clean-up/index.ts'
 import { NotEditable, parseDotenv } from '../../../hub/index.ts'
 import { appendLine } from '../../../base/text/edit.ts'
 
-/** Something that a person has to know or do. It holds no value. */
+/** A note or instruction for the user. Never contains a secret value. */
 export interface Remark {
   readonly where: string
   readonly text: string
-  /** It only says why something stays as it is, and is left out of the short output. */
+  /** Whether the remark only explains why something is unchanged. Such remarks are omitted from the summary. */
   readonly isDetail?: boolean
 }
 
-/** Paths lead from the project's folder, with `/`. */
+/** The pending file contents. Paths are relative to the project's folder and use `/`. */
 export class Draft {
   readonly remarks: Remark[] = []
-  /** The `.env` beside the files that start Airflow. */
+  /** The path of the `.env` next to the files that start Airflow. */
   readonly dotenv: string
   readonly #original: (path: string) => string | undefined
   readonly #nameOf: (path: string) => string
   #texts = new Map<string, string>()
 
-  /** `nameOf` gives one path for all links to a file, so that it has one draft. */
+  /** `nameOf` maps all links to a file to one path, so that each file has a single draft. */
   constructor(original: (path: string) => string | undefined, nameOf: (path: string) => string, home: string) {
     this.dotenv = posix.join(home, '.env')
     this.#nameOf = nameOf
     this.#original = original
   }
 
-  /** A file that is not there is empty. @throws {NotEditable} for one that is no text. */
+  /**
+   * Returns the drafted text, or an empty string if the file does not exist.
+   * @throws {NotEditable} if it is not a text file.
+   */
   read(path: string): string {
     return this.#texts.get(this.#nameOf(path)) ?? this.#original(path) ?? ''
   }
@@ -46,12 +52,12 @@ export class Draft {
     return [...this.#texts.keys()].sort()
   }
 
-  /** Makes all edits of `work` or none. A refusal becomes a remark. */
+  /** Applies all of the edits in `work` or none of them. A `NotEditable` error is recorded as a remark. */
   attempt(where: string, work: () => void): boolean {
     return this.refusalOf(where, work) === undefined
   }
 
-  /** The same, for a caller that needs the reason. */
+  /** Like `attempt`, but returns the error for callers that need the reason. */
   refusalOf(where: string, work: () => void): NotEditable | undefined {
     const [texts, remarks] = [new Map(this.#texts), this.remarks.length]
     try {
@@ -69,16 +75,16 @@ export class Draft {
     this.write(path, appendLine(this.read(path), line))
   }
 
-  /** A variable of `.env`. One that is not set is empty. */
+  /** Returns a variable from `.env`, or an empty string if it is not set. */
   variable(name: string): string {
     return parseDotenv(this.read(this.dotenv), new Map()).values.get(name)?.value.reveal() ?? ''
   }
 
-  /** Sets a variable of `.env`, and keeps that file out of git. */
+  /** Sets a variable in `.env`, and makes sure that git ignores the file. */
   setVariable(name: string, value: string): void {
     if (this.variable(name) === value) return
     const text = setVariable(this.read(this.dotenv), name, value)
-    if (text === undefined) throw new NotEditable(`${this.dotenv} cannot take ${name}`)
+    if (text === undefined) throw new NotEditable(`cannot write ${name} to ${this.dotenv}`)
     this.write(this.dotenv, text)
     const beside = posix.join(posix.dirname(this.dotenv), '.gitignore')
     const isIgnored = /^[/*]*\.env\*?\s*$/m.test(this.read(beside)) || /^\**\.env\*?\s*$/m.test(this.read('.gitignore'))

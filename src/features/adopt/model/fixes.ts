@@ -1,4 +1,4 @@
-/** The safe edits for findings of doctor outside of DAG code, one for each code. They need no Vault. Pure. */
+/** Safe fixes for `plenum doctor` findings outside DAG code, one per finding code. They do not need Vault. Pure. */
 import { BACKEND } from '../../../airflow/settings.ts'
 import { shippedProvider } from '../../../airflow/shipped-provider.ts'
 import { linesOf } from '../../../sources/clean-up/text-edit.ts'
@@ -13,27 +13,27 @@ import { formatOf, setSetting, settingsIn } from './settings.ts'
 import { SharedYaml } from './shared-yaml.ts'
 
 export interface FixOptions {
-  /** The version of Airflow, if the project tells it. */
+  /** The Airflow version, if the project specifies it. */
   readonly airflow: string | undefined
   /** The compose file that starts Airflow. */
   readonly compose: string | undefined
   /** Airflow's services. */
   readonly services: readonly string[]
-  /** Whether each of them reads this airflow.cfg, and gets `.env` as an env file. */
+  /** Whether every Airflow service reads this airflow.cfg and uses `.env` as an env file. */
   readonly movesToDotenv: (cfg: string) => boolean
-  /** Whether something reaches published ports through the host, as `host.docker.internal`. */
+  /** Whether anything connects to published ports through the host, for example via `host.docker.internal`. */
   readonly usesHostPorts: boolean
-  /** The files that may hold its settings. */
+  /** The files that may contain Airflow's settings. */
   readonly settings: readonly string[]
   readonly requirements: string | undefined
   readonly isDotenvTracked: boolean
-  /** A service that is not Airflow, and gets all of `.env`. */
+  /** The name of a non-Airflow service that loads the whole `.env` file, if any. */
   readonly otherDotenvReader: string | undefined
-  /** For a project that has none. */
+  /** The Fernet key to use if the project has none. */
   readonly newFernetKey: string
-  /** What compose says where `.env` lacks a key. */
+  /** The error message that compose prints if a key is missing from `.env`. */
   readonly whenUnset: string
-  /** Makes an edit. @throws {NotEditable} if that changes what a lookup of Airflow gives. */
+  /** Applies an edit. @throws {NotEditable} if the edit changes the result of an Airflow lookup. */
   readonly guarded: (edit: () => void) => void
 }
 
@@ -44,7 +44,9 @@ type Fixer = (
   all: readonly DoctorFinding[],
 ) => void
 
-/** Those that go by the number of a line come first, because they move no line. */
+/**
+ * The fixers, in the order they run. Fixers that rely on line numbers come first, since they do not shift any lines.
+ */
 const FIXERS: readonly (readonly [FindingCode, Fixer])[] = [
   ['database-open-with-default-password', closePort],
   ['vault-open-without-tls', closePort],
@@ -61,9 +63,9 @@ const FIXERS: readonly (readonly [FindingCode, Fixer])[] = [
 ]
 
 export function applyFixes(draft: Draft, findings: readonly DoctorFinding[], options: FixOptions): void {
-  for (const [mended, edit] of FIXERS) {
+  for (const [fixedCode, edit] of FIXERS) {
     for (const { code, severity, at, where, id = '' } of findings) {
-      if (code === mended && severity !== 'note' && at !== undefined)
+      if (code === fixedCode && severity !== 'note' && at !== undefined)
         draft.attempt(where, () => options.guarded(() => edit(draft, { ...at, id }, options, findings)))
     }
   }
@@ -78,7 +80,9 @@ function limitCryptography(draft: Draft, { file }: FixableFinding, { requirement
 function closePort(draft: Draft, { file, line }: FixableFinding, { usesHostPorts }: FixOptions): void {
   if (formatOf(file) !== 'compose') return
   if (usesHostPorts)
-    throw new NotEditable('containers use host.docker.internal, and would not reach a port on 127.0.0.1')
+    throw new NotEditable(
+      'containers connect through host.docker.internal and could not reach a port bound to 127.0.0.1',
+    )
   const closed = (text: string): string =>
     text.replaceAll(/(?<=(?:^\s*- +|ports: *\[(?:[^\]]*,)? *)["']?)(?:0\.0\.0\.0:)?(\d+:\d+)\b/g, '127.0.0.1:$1')
   draft.write(
@@ -87,60 +91,74 @@ function closePort(draft: Draft, { file, line }: FixableFinding, { usesHostPorts
       .map((text, index) => (index === line - 1 ? closed(text) : text))
       .join(''),
   )
-  draft.remarks.push({ where: `${file}:${line}`, text: 'workers on other machines do not reach a port on 127.0.0.1' })
+  draft.remarks.push({
+    where: `${file}:${line}`,
+    text: 'workers on other machines cannot reach a port bound to 127.0.0.1',
+  })
 }
 
-/** The old key is kept, because rows that it encrypted would be lost with it. */
+/**
+ * Moves an encryption key to `.env`. The key is not replaced, because rows encrypted with it would become unreadable.
+ */
 function moveKey(draft: Draft, { file, id }: FixableFinding, options: FixOptions): void {
   const value = onlyValue(draft, file, id)
   const [, variable = id, key = value] = /^\$\{(\w+):?-(.*)\}$/.exec(value) ?? []
   if (key === '' || key.includes('$') || formatOf(file) === 'env') return
   const isCfg = formatOf(file) === 'cfg' && options.settings.includes(file) && options.movesToDotenv(file)
-  if (!isCfg && file !== options.compose) throw new NotEditable(`nothing shows that this Airflow reads ${draft.dotenv}`)
-  if (![key, ''].includes(draft.variable(variable))) throw new NotEditable(`${draft.dotenv} has another ${variable}`)
+  if (!isCfg && file !== options.compose) throw new NotEditable(`cannot confirm that Airflow reads ${draft.dotenv}`)
+  if (![key, ''].includes(draft.variable(variable)))
+    throw new NotEditable(`${draft.dotenv} already sets a different ${variable}`)
   requireOneKey(draft, id, [value, key], options)
   keepKey(draft, variable, key, options)
   setSetting(draft, file, id, isCfg ? undefined : `\${${variable}:?${options.whenUnset}}`)
   draft.remarks.push({
     where: file,
-    text: `${id} moves to ${draft.dotenv}: every Airflow that used this file needs it from there. Git's history keeps the key, so replace it`,
+    text: `${id} moves to ${draft.dotenv}, so every Airflow that used this file must now read it from there. Replace the key, because it remains in git history`,
   })
 }
 
 const FERNET = 'AIRFLOW__CORE__FERNET_KEY'
 
 function makeKey(draft: Draft, { file }: FixableFinding, options: FixOptions, all: readonly DoctorFinding[]): void {
-  // `${X:-}` may get a key from the shell, which a new one must not stand in for.
+  // A value such as `${X:-}` may get a key from the shell, which a new key must not replace.
   if ((file !== draft.dotenv && file !== options.compose) || onlyValue(draft, file, FERNET) !== '') return
   requireOneKey(draft, FERNET, [draft.variable(FERNET)], options)
   for (const { code, severity, at, where } of all) {
     if (code !== 'cryptography-too-new-for-airflow-2' || severity === 'note' || at === undefined) continue
     if (!draft.read(at.file).includes('cryptography<51'))
-      throw new NotEditable(`with a key Airflow 2 would find no connection: require cryptography<51 in ${where} first`)
+      throw new NotEditable(
+        `once a Fernet key is set, Airflow 2 would fail to load any connection; first require cryptography<51 in ${where}`,
+      )
   }
   keepKey(draft, FERNET, draft.variable(FERNET) || options.newFernetKey, options)
   if (file !== draft.dotenv) setSetting(draft, file, FERNET, `\${${FERNET}:?${options.whenUnset}}`)
   draft.remarks.push({
     where: draft.dotenv,
-    text: 'keep a copy of the Fernet key; rows stay in clear until they are saved again',
+    text: 'back up the Fernet key; existing database rows remain in plaintext until they are saved again',
   })
 }
 
-/** A key in `.env` comes before those of other files, and so would replace the one that Airflow uses. */
+/**
+ * Requires that no file sets a different key. A key in `.env` takes precedence over other files, so it would replace
+ * the key that Airflow uses.
+ */
 function requireOneKey(draft: Draft, name: string, own: readonly string[], { settings, whenUnset }: FixOptions): void {
   const same = ['', `\${${name}:?}`, `\${${name}:?${whenUnset}}`, ...own]
   const isOther = ([one, value]: readonly [string, string]): boolean => one.startsWith(name) && !same.includes(value)
   const other = settings.find((file) =>
     formatOf(file) === undefined ? draft.read(file).includes(name) : settingsIn(draft, file).some(isOther),
   )
-  if (other !== undefined) throw new NotEditable(`${other} has another ${name}: keep the one that Airflow uses`)
+  if (other !== undefined)
+    throw new NotEditable(`${other} sets a different ${name}; keep only the key that Airflow uses`)
 }
 
 function keepKey(draft: Draft, name: string, key: string, { isDotenvTracked, otherDotenvReader }: FixOptions): void {
   if (otherDotenvReader !== undefined && draft.variable(name) !== key)
-    throw new NotEditable(`the service ${otherDotenvReader} gets all of ${draft.dotenv}, and would get the key too`)
+    throw new NotEditable(`the service ${otherDotenvReader} loads all of ${draft.dotenv} and would receive the key too`)
   if (isDotenvTracked)
-    throw new NotEditable(`git tracks ${draft.dotenv}, so it takes no key: run \`git rm --cached ${draft.dotenv}\``)
+    throw new NotEditable(
+      `cannot store a key in ${draft.dotenv} because git tracks that file; run \`git rm --cached ${draft.dotenv}\``,
+    )
   draft.setVariable(name, key)
 }
 
@@ -188,9 +206,10 @@ function maskVariable(draft: Draft, { id }: FixableFinding, { compose, services,
 
 const PYTHON_WORDS: Readonly<Record<string, string>> = { None: 'null', True: 'true', False: 'false' }
 
-/** A literal of Python, or JSON with a last comma or over several lines, becomes JSON on one line. */
+/** Rewrites a Python literal, multi-line JSON, or JSON with a trailing comma as single-line JSON. */
 function writeAsJson(draft: Draft, { file, id }: FixableFinding): void {
-  // The reader of env files has filled in their variables, which must not be written back.
+  // Skip env files that use `${…}`, because the parser has expanded those variables and their values must not be
+  // written back.
   if (formatOf(file) === 'env' && draft.read(file).includes('${')) return
   const json = onlyValue(draft, file, id).replaceAll(
     /"(?:\\.|[^"\\])*"|'([^'\\]*)'|\w+|,(?=\s*\})|\s*\n\s*/g,
@@ -204,9 +223,9 @@ function unquoteVersion(draft: Draft, { file }: FixableFinding): void {
   draft.write(file, draft.read(file).replaceAll(/("kv_engine_version": *)"([12])"/g, '$1$2'))
 }
 
-/** Empty if the file does not set it. @throws {NotEditable} */
+/** Returns the setting's single value, or an empty string if the file does not set it. @throws {NotEditable} */
 export function onlyValue(draft: Draft, file: string, name: string): string {
   const [value = '', ...others] = new Set(settingsIn(draft, file).flatMap(([one, text]) => (one === name ? text : [])))
-  if (others.length > 0) throw new NotEditable(`its services differ in ${name}`)
+  if (others.length > 0) throw new NotEditable(`the services in this file have different values for ${name}`)
   return value
 }

@@ -1,6 +1,7 @@
 /**
- * Reads a values file as Helm does, and changes its text until it means other data. Only what differs is written, in block
- * style, so comments and layout stay. An alias that would repeat a change is replaced by its old value. Pure.
+ * Parses a values file the way Helm does, and edits its text to match new data. Only the differences are written, in
+ * block style, so comments and layout are preserved. An alias that would pick up a change is replaced by its old value.
+ * Pure.
  */
 import { type Document, isMap, isScalar, isSeq, type Node, type Pair, parseDocument, type YAMLSeq } from 'yaml'
 import { isSameJson, type Json } from '../../../base/sensitive/index.ts'
@@ -10,10 +11,10 @@ import { isMapping, type Mapping } from '../../../hub/value.ts'
 import { endOf, lineEndAfter } from '../../../hub/yaml-edit.ts'
 import { NotEditable, startOf } from '../../../hub/yaml-insert.ts'
 
-const UNREADABLE = 'is not one YAML mapping. If it is a template, adopt the file that is made from it'
+const UNREADABLE = 'is not a single YAML mapping. If it is a template, adopt the rendered file instead'
 const LAYOUT = 'has a layout that Plenum cannot edit'
 
-/** `name` is for messages. @throws {NotEditable} */
+/** Parses a values file. `name` is used only in error messages. @throws {NotEditable} */
 export function readValues(name: string, text: string): Mapping {
   return parsed(name, text).plain
 }
@@ -35,29 +36,29 @@ export function rewriteValues(name: string, original: string, wanted: Mapping): 
   throw new NotEditable(`${name} ${LAYOUT}`)
 }
 
-/** The library's messages are not passed on, because they quote the file. */
+/** Parses the YAML. The parser's error messages are not shown, because they quote the file's contents. */
 function parsed(name: string, text: string, why = UNREADABLE): { document: Document; plain: Mapping } {
   const document = parseDocument(text, {
     version: '1.1',
     uniqueKeys: false,
     logLevel: 'error',
-    // Helm keeps dates and times as text.
+    // Helm treats dates and times as strings.
     customTags: (tags) => tags.filter((one) => !/timestamp|TIME/.test(JSON.stringify(one, ['tag', 'format']))),
   })
   let plain: Json | undefined
   try {
-    // The way through JSON refuses an alias that holds itself.
+    // The JSON round trip rejects circular aliases.
     plain = JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 }) ?? {})) as Json
   } catch (cause) {
     throw new NotEditable(`${name} ${why}`, { cause })
   }
-  // YAML takes `{{ name }}` for a mapping whose key is a mapping.
+  // YAML parses a template such as `{{ name }}` as a mapping whose key is a mapping.
   const hasTemplate = /"\{[^"]*\}":null/.test(JSON.stringify(plain))
   if (document.errors.length > 0 || !isMapping(plain) || hasTemplate) throw new NotEditable(`${name} ${why}`)
   return { document, plain }
 }
 
-/** Removes the first difference. Undefined if the node has to be replaced as a whole. */
+/** Edits the text to resolve the first difference. Returns undefined if the whole node must be replaced. */
 function withOneEdit(text: string, node: unknown, old: Json | undefined, now: Json): string | undefined {
   if (isSeq(node) && node.flow !== true && Array.isArray(old) && Array.isArray(now) && now.length > 0)
     return inList(text, node, old, now)
@@ -90,14 +91,14 @@ function inList(text: string, list: YAMLSeq, old: readonly Json[], now: readonly
   )
 }
 
-/** An item may begin on a line below its dash. */
+/** Returns the offset of a list item's dash, which may be on an earlier line than the item. */
 function dashOf(text: string, item: Node, column: number): number {
   let at = text.lastIndexOf('-', startOf(item) - 1)
   while (at > 0 && columnOf(text, at) !== column) at = text.lastIndexOf('-', at - 1)
   return at
 }
 
-/** Without the indentation of the first line, and without the last line end. */
+/** Renders a value as YAML at `column`, without indenting the first line and without a trailing newline. */
 function lines(text: string, value: Json, column: number): string {
   const indented = kubernetesYaml(value).replaceAll(/\n(?=.)/g, `\n${' '.repeat(column)}`)
   return indented.replace(/\n$/, '').replaceAll('\n', lineEndOf(text))
@@ -106,11 +107,14 @@ function lines(text: string, value: Json, column: number): string {
 function inserted(text: string, collection: Node, column: number, written: string): string {
   const at = lineEndAfter(text, endOf(text, collection))
   const end = lineEndOf(text)
-  // A block of text at the end of a file has its last line end only if the file has one.
+  // At the end of the file, add a newline so that a block scalar keeps its trailing newline.
   return splice(text, at, at, end + ' '.repeat(column) + written + (at === text.length ? end : ''))
 }
 
-/** A comment behind the old value would become a part of a new block of text, so it goes too. */
+/**
+ * Returns the end of the pair's last line. A trailing comment is included, because it would otherwise become part of a
+ * new block scalar.
+ */
 function endOfPair(text: string, pair: Pair): number {
   return lineEndAfter(text, endOf(text, pair))
 }

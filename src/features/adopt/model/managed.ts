@@ -1,8 +1,8 @@
 /**
- * What adopt does with a project that runs on Astro, Amazon MWAA or Cloud Composer. Their settings are stored in the
- * service, where Plenum can neither edit nor read them. Pure.
+ * Handles projects that run on Astro, Amazon MWAA or Cloud Composer. Their settings are stored in the managed service,
+ * where Plenum cannot read or edit them. Pure.
  *
- * Invariant: such a project counts as adopted only on the user's word, with `--wired` or `--skip wiring`.
+ * Invariant: such a project counts as adopted only if the user passes `--wired` or `--skip wiring`.
  */
 import { type ManagedService, SERVICE_TITLES } from '../../../airflow/index.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
@@ -11,7 +11,7 @@ import type { Facts } from '../../doctor/index.ts'
 import type { Deployment } from './deployment.ts'
 import { AGAIN, inEnvironment, type Item, NotWirable } from './step.ts'
 
-/** The part of the survey that is needed here. */
+/** The subset of `Survey` that this module needs. */
 interface Surveyed {
   readonly facts: Facts
   readonly early: OpenHub
@@ -21,14 +21,20 @@ type Environment = Facts['managed']['environments'][number]
 
 const WIRED = `${AGAIN} --wired`
 
-/** The service, unless the deployment is another Airflow: the vendor's local copy and an airflow.cfg only imitate it. */
+/**
+ * Returns the managed environment, unless the deployment is a separate Airflow. The vendor's local runner or an
+ * airflow.cfg does not count as separate.
+ */
 function soleEnvironment({ kind, files }: Deployment, { managed }: Facts): Environment | undefined {
   return managed.environments.find(
     ({ service, at }) => service !== 'astro' && (kind === 'elsewhere' || kind === 'cfg' || files.includes(at.file)),
   )
 }
 
-/** The embedded server will not do, so the user has to name another environment then. */
+/**
+ * Adds `-e` to a command. Managed services cannot reach the embedded server, so in that case it adds a placeholder for
+ * another environment.
+ */
 function inRemoteEnvironment(command: string, { early }: Surveyed): string {
   return early.target.kind === 'embedded' ? `${command} -e ENVIRONMENT` : inEnvironment(command, early)
 }
@@ -36,7 +42,10 @@ function inRemoteEnvironment(command: string, { early }: Surveyed): string {
 const configCommand = (service: ManagedService, survey: Surveyed): string =>
   inRemoteEnvironment(`plenum airflow config ${service}`, survey)
 
-/** Sets up the service's Vault, and gives the service its settings. `fill` comes first, because `up` fails while an entry has no value. */
+/**
+ * Returns the commands that set up Vault and configure the managed service. `fill` comes first, because `plenum up`
+ * fails while an entry has no value.
+ */
 function connectCommands(service: ManagedService, survey: Surveyed, ...fill: string[]): string[] {
   return [...fill, inRemoteEnvironment('plenum up', survey), configCommand(service, survey)]
 }
@@ -50,37 +59,41 @@ function howToConnect(service: ManagedService, { facts, early }: Surveyed): stri
       ? []
       : [`Plenum's settings replace the secrets backend in ${other.at.file}, so copy its secrets to Vault first`]),
     early.target.kind === 'embedded'
-      ? 'It cannot reach the embedded server, so ENVIRONMENT is an environment of plenum.yaml with another Vault. Set that up, and load the settings into the service'
-      : 'Load the settings into the service',
+      ? 'The managed service cannot reach the embedded server. Add an environment with a different Vault to plenum.yaml, use its name for ENVIRONMENT below, and load the generated settings into the service'
+      : 'Load the generated settings into the managed service',
     ...(service === 'astro' &&
     facts.settings.some(({ source, name }) => source === 'dockerfile' && /^AIRFLOW_(?:CONN|VAR)_/.test(name))
-      ? ['Until then it needs the ENV lines of the Dockerfile']
+      ? ['Until then, keep the ENV lines in the Dockerfile']
       : []),
   ].join('. ')
 }
 
-/** @throws {NotWirable} if the project has no Airflow but that of a service. */
+/** @throws {NotWirable} if the project's only Airflow runs on a managed service. */
 export function requireUnmanaged(deployment: Deployment, survey: Surveyed): void {
   const sole = soleEnvironment(deployment, survey.facts)
   if (sole === undefined) return
   const { service, at } = sole
   throw new NotWirable(
-    `it runs on ${SERVICE_TITLES[service]} (${at.file}), whose settings Plenum cannot edit. ${howToConnect(service, survey)}`,
+    `Airflow runs on ${SERVICE_TITLES[service]} (${at.file}), whose settings Plenum cannot edit. ${howToConnect(service, survey)}`,
     [...connectCommands(service, survey), inRemoteEnvironment(WIRED, survey)],
   )
 }
 
-/** With `--wired`, values leave their files, so that claim must be possible. @throws {CommandError} */
+/**
+ * Rejects `--wired` if the managed service cannot reach the Vault, because that flag causes values to be removed from
+ * their files.
+ * @throws {CommandError}
+ */
 export function requireReachableVault(deployment: Deployment, { facts, early }: Surveyed): void {
   const service = soleEnvironment(deployment, facts)?.service
   if (service === undefined || early.target.kind !== 'embedded') return
   throw wrongCall(
-    `--wired says that Airflow reads this Vault, but ${SERVICE_TITLES[service]} cannot reach the embedded server`,
-    'choose the environment that it reads: -e',
+    `--wired means that Airflow already uses this Vault, but ${SERVICE_TITLES[service]} cannot reach the embedded server`,
+    'use -e to select the environment that Airflow uses',
   )
 }
 
-/** Adds what is left to do for each service to the steps of an adoption. */
+/** Adds the remaining steps for each managed service to the adoption's steps. */
 export function withManagedSteps(
   items: readonly Item[],
   {
@@ -93,23 +106,24 @@ export function withManagedSteps(
   const sole = soleEnvironment(deployment, survey.facts)
   const { environments } = survey.facts.managed
   const isEmbedded = survey.early.target.kind === 'embedded'
-  // These values may have left their files, so a later adoption would not find them.
+  // Suggest `plenum promote`, because these values may have been removed from their files and a later adoption would
+  // not find them.
   const promotes = isEmbedded && hub.hub.entries.some(({ external }) => external)
   const fill = promotes ? [`plenum promote --from ${hub.environment} --to ENVIRONMENT`] : []
   const caution = promotes
-    ? '. Promote copies the local values: if the service needs others, use `plenum add` instead'
+    ? '. `plenum promote` copies the local values, so use `plenum add` instead if the service needs different ones'
     : ''
   const all = items.map((item) => (sole === undefined ? item : withoutShell(item, sole.service)))
   for (const { service, at } of new Map(environments.toReversed().map((one) => [one.service, one])).values()) {
     const [title, config] = [SERVICE_TITLES[service], configCommand(service, survey)]
     if (items.some((item) => item.includes(config))) continue
-    const text = `${title} (${at.file}) does not get Vault's settings from these files. ${howToConnect(service, survey)}${caution}`
+    const text = `${title} (${at.file}) does not get its Vault settings from these files. ${howToConnect(service, survey)}${caution}`
     const commands = connectCommands(service, survey, ...fill)
     if (wired && !isEmbedded)
       all.push([
         'notes',
         'deployment',
-        `Plenum cannot see the settings of ${title}. Run a task there that reads a connection`,
+        `Plenum cannot check the settings in ${title}. To test them, run a task that reads a connection`,
       ])
     else if (skip.includes('wiring')) all.push(['notes', 'deployment', text, ...commands])
     else all.push(['left', 'deployment', text, ...commands, inRemoteEnvironment(WIRED, survey)])
@@ -118,21 +132,21 @@ export function withManagedSteps(
     all.push([
       'notes',
       'deployment',
-      `Only \`astro dev\` reads ${deployment.files.join(', ')}. A Deployment on Astro needs settings of its own. ${howToConnect('astro', survey)}${caution}`,
+      `Only \`astro dev\` reads ${deployment.files.join(', ')}. A Deployment on Astro needs its own settings. ${howToConnect('astro', survey)}${caution}`,
       ...connectCommands('astro', survey, ...fill),
     ])
   return all
 }
 
-/** A service has no shell in which the usual commands could export its database. */
+/** Rewrites the database step for a managed service, which has no shell for running the export commands. */
 function withoutShell(item: Item, service: ManagedService): Item {
   const [list, kind, text, ...commands] = item
   if (kind !== 'database' || !commands.some((one) => one.includes('airflow connections export'))) return item
-  const needed = /, and may have (.*?)\. Export/.exec(text)?.[1]
+  const needed = /, and may contain (.*?)\. Export/.exec(text)?.[1]
   return [
     list,
     kind,
-    `Plenum cannot read the database of ${SERVICE_TITLES[service]}${needed === undefined ? '' : `, which may have ${needed}`}. Its connections and variables keep working, unless Vault has the same ID${list === 'left' ? '. To go on without it' : ''}`,
+    `Plenum cannot read the ${SERVICE_TITLES[service]} database${needed === undefined ? '' : `, which may contain ${needed}`}. Its connections and variables keep working unless Vault has an entry with the same ID${list === 'left' ? '. To continue without the database, run' : ''}`,
     ...commands.filter((one) => one.includes('--skip database')),
   ]
 }

@@ -1,6 +1,6 @@
 /**
- * Decides which of the values in the sources may go to Vault. Vault comes first in every lookup of every service, so a
- * value may go there only if it is the one that each of them gets today. Pure.
+ * Decides which values in the sources can be moved to Vault. Every service checks Vault first, so a value can be moved
+ * only if every service currently gets that same value. Pure.
  */
 import {
   type AirflowProcess,
@@ -13,12 +13,15 @@ import { type CodeFile, objectOfName, type Use } from '../../../sources/dags/ind
 import type { FoundEntry } from '../../../sources/read/index.ts'
 import { matchesText } from '../../../sources/read/patterns.ts'
 
-/** A connection or variable that stays where it is. */
+/** A connection or variable that is not moved to Vault. */
 export interface Held {
   readonly kind: Use['kind']
   readonly id: string
   readonly where: string
-  /** `differs` needs a decision of the user, and `unchecked` needs the database. The others are right as they are. */
+  /**
+   * Why the value is not moved. `differs` needs a decision from the user, and `unchecked` needs the database to be
+   * read. The other reasons need no action.
+   */
   readonly reason: 'differs' | 'unused' | 'unchecked' | 'environment' | 'shell' | 'written' | 'in-vault'
   readonly text: string
 }
@@ -26,15 +29,18 @@ export interface Held {
 export interface Today {
   readonly processes: readonly AirflowProcess[]
   readonly uses: readonly Use[]
-  /** Code and commands, which may set a variable of Airflow's environment while they run. */
+  /** Code and commands that may set one of Airflow's environment variables at run time. */
   readonly scripts: readonly CodeFile[]
   /** Whether the calling shell has a value for this variable. */
   readonly isInShell: (name: string) => boolean
-  /** Whether it only stands for a row of the database, which was not read and may have another value. */
+  /** Whether the entry is a copy of a database row that was not read and may now have a different value. */
   readonly isUnchecked: (found: FoundEntry) => boolean
 }
 
-/** A value that loses against another one of its id is neither movable nor held: Airflow never sees it. */
+/**
+ * Splits the values into movable and held. A value that is overridden by another with the same ID is in neither group,
+ * because Airflow never sees it.
+ */
 export function movableOf(found: readonly FoundEntry[], today: Today): { movable: Set<FoundEntry>; held: Held[] } {
   const movable = new Set<FoundEntry>()
   const held = new Map<string, Held>()
@@ -49,7 +55,7 @@ export function movableOf(found: readonly FoundEntry[], today: Today): { movable
   return { movable, held: [...held.values()] }
 }
 
-/** By `caselessKey`, the file that assigns to the environment variable of a connection or variable. */
+/** Returns the file that sets each connection's or variable's environment variable, keyed by `caselessKey`. */
 function settersIn(scripts: readonly CodeFile[]): Map<string, string> {
   const pattern = /\bexport +["']?(AIRFLOW_\w+)=|environ\[["'](AIRFLOW_\w+)["']\] *=(?!=)/g
   return new Map(
@@ -71,26 +77,32 @@ function whyHeld(
   if (unset.length > 0)
     return {
       reason: 'shell',
-      text: 'it uses a default, which the shell can replace at each start. Set the variable in .env, and adopt moves it',
+      text: 'it uses a default that the shell can override at each start. Set the variable in .env so that adopt can move it',
     }
   if (kind === 'name' || kind === 'secret') return undefined
   if (setter !== undefined)
-    return { reason: 'written', text: `${setter} sets it in the environment, and Vault would hide that value` }
+    return {
+      reason: 'written',
+      text: `${setter} sets it as an environment variable, and Vault would override that value`,
+    }
   const results = processes.flatMap((process) => resultOf(process, { kind, id }) ?? [])
-  if (results.length === 0) return { reason: 'unused', text: 'no Airflow service gets it from there' }
+  if (results.length === 0) return { reason: 'unused', text: 'no Airflow service reads it from that location' }
   const backend = new Map([[`${kind}:${id}`, data]])
   const after = processes.map((process) => ({ ...process, backend }))
   const [change] = lookupChanges([{ kind, id }], processes, after)
   if (change !== undefined) {
     if (results.some((one) => isSameData(one.data, data))) return { reason: 'differs', text: change.text }
     return results.every(({ from }) => from === 'Vault')
-      ? { reason: 'in-vault', text: 'Airflow gets another value from Vault; --overwrite replaces that one' }
-      : { reason: 'unused', text: 'Airflow gets another value, from a place that it asks first' }
+      ? {
+          reason: 'in-vault',
+          text: 'Airflow already gets a different value from Vault; pass --overwrite to replace it',
+        }
+      : { reason: 'unused', text: 'Airflow gets a different value from a source with higher precedence' }
   }
   if (isUnchecked(found) && results.some(({ from }) => from === 'the database'))
     return { reason: 'unchecked', text: "Airflow's database was not read, and may have newer values" }
   const writer = uses.find((use) => use.kind === kind && use.how === 'written' && matchesText(use.id, id))
   return writer !== undefined && results.some(({ from }) => from === 'the database')
-    ? { reason: 'written', text: `${writer.file} writes it to the database, and Vault would hide each new value` }
+    ? { reason: 'written', text: `${writer.file} writes it to the database, and Vault would override every update` }
     : undefined
 }

@@ -1,4 +1,4 @@
-/** The entries that edited code will ask for, made of the values that the old code read. Pure. */
+/** Builds the entries that the edited code will look up from the values that the original code read. Pure. */
 import type { EditOptions, NeededEntry, ValueSource } from '../../../sources/dags/edits/index.ts'
 import type { FoundEntry, ImportedEntry, Reading } from '../../../sources/read/index.ts'
 import { type Json, sensitive } from '../../../base/sensitive/index.ts'
@@ -9,7 +9,7 @@ export class OldValues {
   readonly #environment = new Map<string, FoundEntry[]>()
   readonly #entries: readonly ImportedEntry[]
 
-  /** `reachesAirflow` tells whether all of Airflow's processes get a variable of the environment with this value. */
+  /** `reachesAirflow` checks whether every Airflow process gets the environment variable with this value. */
   constructor(
     readings: readonly Reading[],
     entries: readonly ImportedEntry[],
@@ -23,7 +23,7 @@ export class OldValues {
     }
   }
 
-  /** The names that have exactly one value, which is not empty. */
+  /** Returns the names that have exactly one, non-empty value. */
   names(): Pick<EditOptions, 'environment' | 'variables'> {
     const usable = (from: ValueSource['from'], names: readonly string[]): Set<string> =>
       new Set(
@@ -41,14 +41,14 @@ export class OldValues {
     }
   }
 
-  /** The variables whose value is a template itself. */
+  /** Returns the IDs of the variables whose value contains a Jinja template. */
   withJinja(): Set<string> {
     const isTemplate = ({ kind, data }: ImportedEntry): boolean =>
       kind === 'variable' && /\{[{%#]/.test(textOf(data.reveal()['value']))
     return new Set(this.#entries.filter(isTemplate).map(({ id }) => id))
   }
 
-  /** The entry goes to the project that has its values, else to `project`. */
+  /** Builds the entry. It is assigned to the project that owns its source values, or otherwise to `project`. */
   entryFor(need: NeededEntry, project: string): ImportedEntry {
     const sources = sourcesOf(need)
     const origins = sources
@@ -73,7 +73,8 @@ export class OldValues {
   #dataOf(need: NeededEntry): Record<string, Json> {
     const valueOf = (source: ValueSource): string => {
       const [value] = this.#valuesOf(source)
-      if (value === undefined) throw new Error(`an edit needs ${source.name}, which was not offered to it`)
+      if (value === undefined)
+        throw new Error(`a code edit needs ${source.name}, which is not among the available values`)
       return value
     }
     if (need.kind === 'variable') return { value: valueOf(need.source) }

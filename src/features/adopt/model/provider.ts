@@ -1,4 +1,7 @@
-/** Makes sure that Airflow's image has the HashiCorp provider. Without it, an Airflow that names the backend does not start. Pure. */
+/**
+ * Ensures that Airflow's image has the HashiCorp provider. Without it, Airflow fails to start once the Vault backend is
+ * configured. Pure.
+ */
 import { posix } from 'node:path'
 import { NotEditable } from '../../../hub/index.ts'
 import type { Draft } from './draft.ts'
@@ -6,29 +9,31 @@ import { NotWirable } from './step.ts'
 
 export const PROVIDER = 'apache-airflow-providers-hashicorp'
 
-/** Paths are relative to the project. */
+/** A service's container image. Paths are relative to the project. */
 export interface Image {
   readonly service: string
   readonly name: string | undefined
   readonly dockerfile: string | undefined
   readonly context: string
-  /** The value of a build argument. */
+  /** Returns the value of a build argument. */
   readonly argument: (name: string) => string | undefined
 }
 
 export interface ProviderOptions {
-  /** Undefined if it is only guessed, because a pin could then replace Airflow. */
+  /**
+   * The provider version to pin. Undefined if it is only a guess, because a wrong pin could make pip replace Airflow.
+   */
   readonly version: string | undefined
   /** The project's requirements.txt. */
   readonly requirements: string | undefined
-  /** An image that has the provider already does not get it listed. */
+  /** If true, the provider is not added to the requirements of an image that already includes it. */
   readonly avoidsBuilds?: boolean
   readonly exists: (path: string) => boolean
-  /** The command that shows whether a service has the provider. */
+  /** Returns the command that checks whether a service has the provider installed. */
   readonly check: (service: string) => string
 }
 
-/** Airflow's own images come with the provider, except for the slim ones. */
+/** The official Airflow images include the provider, except for the slim ones. */
 const HAS_PROVIDER = /(?:^|\/)apache\/airflow(?:$|@|:(?!slim|1\.))/
 const NAMES_PROVIDER = /providers[-_]hashicorp|apache[-_]airflow\[[^\]]*hashicorp/i
 
@@ -42,24 +47,27 @@ export function provideImage(draft: Draft, image: Image, options: ProviderOption
     .find((path) => options.exists(path))
   const requirements = dockerfile === undefined ? options.requirements : installed
   if (HAS_PROVIDER.test(base)) {
-    // A pin could contradict the image's constraints.
+    // Do not pin the version, because a pin could conflict with the image's constraints.
     if (requirements !== undefined && options.avoidsBuilds !== true && !draft.read(requirements).includes('--hash='))
       requireProvider(draft, requirements, undefined)
     return
   }
-  // A build that lacks its Dockerfile is reported as a defect.
+  // An empty base means that the build's Dockerfile is missing, which is reported separately as a defect.
   if (base === '' || installed !== undefined) return requireProvider(draft, requirements, options.version)
   const lists = ['pyproject.toml', 'Pipfile'].map((file) => posix.join(context, file)).filter(options.exists)
   if ([text, ...lists.map((file) => draft.read(file))].some((one) => NAMES_PROVIDER.test(one))) return
   if (dockerfile !== undefined && /apache\/airflow:slim/.test(base) && !/^USER +(?:root|0)\b(?![^]*^USER)/m.test(text))
     return draft.addLine(dockerfile, `RUN pip install --no-cache-dir ${PROVIDER}${pinOf(options.version)}`)
   throw new NotWirable(
-    `nothing shows that the image of ${service} has ${PROVIDER}, without which Airflow would not start. Install it there, and name its version`,
+    `cannot confirm that the image of ${service} includes ${PROVIDER}, which Airflow would need to start. Install the provider in the image, then specify its version`,
     [options.check(service), 'plenum adopt --allow-dirty --provider VERSION'],
   )
 }
 
-/** The requirements that the Dockerfile gives to pip, as their paths in the build context may be. Those for tests come last. */
+/**
+ * Returns the possible build-context paths of the requirements files that the Dockerfile passes to pip. Dev and test
+ * requirements come last.
+ */
 function installedLists(dockerfile: string): string[] {
   const copies = [...dockerfile.matchAll(/^\s*(?:COPY|ADD) +(.*)/gim)].map(([, line = '']) =>
     (line.match(/[^\s[\]",]+/g) ?? []).filter((word) => !word.startsWith('--')),
@@ -79,7 +87,7 @@ function installedLists(dockerfile: string): string[] {
   return lists.toSorted((a, b) => Number(/dev|test/.test(a)) - Number(/dev|test/.test(b)))
 }
 
-/** The image that the last stage is based on, with the build arguments filled in. */
+/** Returns the base image of the last stage, with build arguments substituted. */
 function baseOf(dockerfile: string, { argument }: Image): string {
   const defaults = new Map([...dockerfile.matchAll(/^ARG +(\w+)=["']?([^\s"']*)/gim)].map(([, key, is]) => [key, is]))
   const stages = new Map<string | undefined, string>()
@@ -92,7 +100,10 @@ function baseOf(dockerfile: string, { argument }: Image): string {
   return base
 }
 
-/** Every provider takes this hvac. @throws {NotEditable} */
+/**
+ * Adds the provider to a requirements file, with an hvac range that every provider version accepts.
+ * @throws {NotEditable}
+ */
 export function requireProvider(draft: Draft, file: string | undefined, version: string | undefined): void {
   if (file === undefined || NAMES_PROVIDER.test(draft.read(file).replaceAll(/#.*/g, ''))) return
   addRequirement(draft, file, PROVIDER, pinOf(version))
@@ -107,6 +118,7 @@ export function pinOf(version: string | undefined): string {
 export function addRequirement(draft: Draft, file: string, name: string, versions: string): void {
   const text = draft.read(file)
   if (new RegExp(String.raw`^${name.replaceAll('-', '[-_]')}(?![\w-])`, 'im').test(text)) return
-  if (text.includes('--hash=')) throw new NotEditable(`${file} is generated: add ${name}${versions} to its source`)
+  if (text.includes('--hash='))
+    throw new NotEditable(`${file} is a generated file; add ${name}${versions} to the file that it is generated from`)
   draft.addLine(file, name + versions)
 }

@@ -1,4 +1,7 @@
-/** Airflow's settings in the four kinds of files that hold them, read and changed by the name of their variable. Pure. */
+/**
+ * Reads and edits Airflow settings, by environment variable name, in airflow.cfg, Helm values, compose files and env
+ * files. Pure.
+ */
 import { environmentName } from '../../../airflow/render.ts'
 import { statementsOf } from '../../../sources/clean-up/dotenv-statements.ts'
 import { setVariable } from '../../../sources/clean-up/index.ts'
@@ -32,7 +35,11 @@ export function settingsInText(path: string, text: string): Setting[] {
   return editorOf(path).read(text)
 }
 
-/** `undefined` removes it. In a compose file it changes for the services that have it. @throws {NotEditable} */
+/**
+ * Changes a setting, or removes it if `value` is undefined. In a compose file, only services that already have the
+ * setting are changed.
+ * @throws {NotEditable}
+ */
 export function setSetting(draft: Draft, path: string, name: string, value: string | undefined): void {
   draft.write(path, editorOf(path).write(draft.read(path), name, value))
 }
@@ -49,7 +56,7 @@ const ENV: Format = {
     const own = statementsOf(text).filter((one) => one.name === name)
     if (value === undefined) return own.reduceRight((rest, { start, end }) => splice(rest, start, end, ''), text)
     const edited = setVariable(text, name, value)
-    if (edited === undefined) throw new NotEditable(`${name} cannot be written there`)
+    if (edited === undefined) throw new NotEditable(`cannot write ${name} to this env file`)
     return edited
   },
 }
@@ -67,7 +74,7 @@ const COMPOSE: Format = {
   },
 }
 
-/** The values of Airflow's own chart. */
+/** The values format of the official Airflow chart. */
 const HELM: Format = {
   read(text) {
     const yaml = new SharedYaml(text)
@@ -82,7 +89,7 @@ const HELM: Format = {
     const yaml = new SharedYaml(text)
     const ruling = ['extraEnv', 'extraSecrets', 'extraConfigMaps'].find((key) => textOf(yaml.at([key])).includes(name))
     if (ruling !== undefined)
-      throw new NotEditable(`${ruling} has ${name}, and would overrule an edit: change it there`)
+      throw new NotEditable(`${ruling} sets ${name} and would override an edit; change the setting there`)
     yaml.drop(['env'], (one) => valueAt(one, ['name']) === name)
     if (value === undefined) yaml.remove(['config', ...optionOf(name)])
     else yaml.set(['config', ...optionOf(name)], value)
@@ -105,7 +112,10 @@ const CFG: Format = {
   },
 }
 
-/** A section's head, or an option with the lines that continue it. A brace in the first column is meant as one of those. */
+/**
+ * Matches a section header, or an option with its continuation lines. A closing brace in the first column counts as a
+ * continuation line.
+ */
 const CFG_PART = /^\[(.+)\]|^(\w+)[ \t]*[=:]([^\n]*(?:\n(?:[ \t]+[^\s#;]|\})[^\n]*)*)\n?/gm
 
 function optionsIn(text: string): { name: string; value: string; start: number; end: number }[] {

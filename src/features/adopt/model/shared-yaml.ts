@@ -1,6 +1,6 @@
 /**
- * Edits YAML whose parts are shared by anchors and merge keys, as those of compose files are. Keys name a value as its
- * reader sees it, and the edit is made where that value is written: once for all that share it.
+ * Edits YAML that shares content through anchors and merge keys, as compose files do. Key paths refer to the resolved
+ * document. Each edit is made where the value is actually written, so it applies to everything that shares the value.
  */
 import { isAlias, isMap, isNode, isPair, isScalar, isSeq, parseDocument, visit, type YAMLMap, type YAMLSeq } from 'yaml'
 import { type ParsedText, parseText } from '../../../hub/document.ts'
@@ -12,15 +12,20 @@ import { lineEndOf, splice } from '../../../base/text/edit.ts'
 
 type Keys = readonly string[]
 
-const LAYOUT = 'its YAML cannot be read, or has a layout that Plenum cannot edit'
+const LAYOUT = 'the YAML is invalid, or has a layout that Plenum cannot edit'
 
-/** Every method throws {NotEditable} where the text does not come to mean what was asked. */
+/**
+ * An editable YAML document. Every method throws {NotEditable} if the edited text does not produce the requested value.
+ */
 export class SharedYaml {
   #parsed: ParsedText
   #plain: Json
   readonly #addsToBase: boolean
 
-  /** With `addsToBase`, a new key of a mapping goes into the one that it merges. */
+  /**
+   * If `addsToBase` is true, new keys are added to the mapping that is merged in with `<<`, not to the mapping that
+   * merges it.
+   */
   constructor(text: string, addsToBase = false) {
     this.#plain = plainOf(text)
     this.#parsed = parseText(text)
@@ -44,7 +49,7 @@ export class SharedYaml {
     return [this.at(keys) ?? []].flat()
   }
 
-  /** Such as `!override`. */
+  /** Returns the YAML tag of a value, such as `!override`. */
   tagAt(keys: Keys): string | undefined {
     const node = this.#resolved(this.#parsed.document.getIn(this.#placeOf(keys), true))
     return isNode(node) ? node.tag : undefined
@@ -59,12 +64,12 @@ export class SharedYaml {
     if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
   }
 
-  /** Also removes what the value had hidden in a merged mapping. */
+  /** Removes a value, along with any value in a merged mapping that it was overriding. */
   remove(keys: Keys): void {
     while (this.at(keys) !== undefined) this.#become(setUnchecked(this.#parsed, this.#placeOf(keys), undefined))
   }
 
-  /** Adds an item to a list, unless it is there. */
+  /** Adds an item to a list, unless the list already contains it. */
   add(keys: Keys, item: Json): void {
     const items = this.listAt(keys)
     if (items.some((one) => isSameJson(one, item))) return
@@ -78,14 +83,14 @@ export class SharedYaml {
     if (!isSameJson(this.at(keys), [...items, item])) throw new NotEditable(LAYOUT)
   }
 
-  /** Takes items out of a list. */
-  drop(keys: Keys, isMeant: (item: Json) => boolean): void {
+  /** Removes the matching items from a list. */
+  drop(keys: Keys, matches: (item: Json) => boolean): void {
     const items = this.listAt(keys)
-    const rest = items.filter((item) => !isMeant(item))
+    const rest = items.filter((item) => !matches(item))
     if (rest.length === items.length) return
     const list = this.#listOf(keys)
     if (list.flow === true || rest.length === 0) return this.set(keys, rest)
-    const gone = list.items.filter((_, index) => isMeant(items[index] ?? null)).filter(isNode)
+    const gone = list.items.filter((_, index) => matches(items[index] ?? null)).filter(isNode)
     this.#become(
       gone.reduceRight(
         (text, node) => splice(text, lineEndBefore(text, startOf(node)), lineEndAfter(text, endOf(text, node)), ''),
@@ -96,8 +101,8 @@ export class SharedYaml {
   }
 
   /**
-   * Gives a value that comes from an alias or a merge a place of its own, so that later edits reach nobody else. A mapping
-   * merges its anchor. A list is copied, if `mayCopy`.
+   * Gives an aliased or merged value its own definition, so that later edits affect nothing else. An anchored mapping
+   * becomes a new mapping that merges the anchor. A list is copied if `mayCopy` is true.
    */
   unshare(keys: Keys, mayCopy: boolean): void {
     const { document } = this.#parsed
@@ -113,13 +118,13 @@ export class SharedYaml {
     if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
   }
 
-  /** Lets the mapping `key` merge the one that it hides. */
+  /** Makes the mapping at `key` merge the inherited mapping that it currently overrides. */
   mergeHidden(keys: Keys, key: string): void {
     const [own, hidden] = this.#layersOf(this.#parsed.document.getIn(keys, true)).flatMap((map) =>
       this.#layersOf(map.get(key, true)).slice(0, 1),
     )
     if (own === undefined || hidden?.anchor === undefined)
-      throw new NotEditable(`it hides no ${key} that has an anchor`)
+      throw new NotEditable(`it does not override an inherited ${key} that has a YAML anchor`)
     if (own.flow === true || this.#layersOf(own).length > 1) throw new NotEditable(LAYOUT)
     const at = startOf(own)
     const indent = ' '.repeat(this.#parsed.lines.linePos(at).col - 1)
@@ -134,11 +139,11 @@ export class SharedYaml {
 
   #listOf(keys: Keys): YAMLSeq {
     const list = this.#resolved(this.#parsed.document.getIn(this.#placeOf(keys), true))
-    if (!isSeq(list)) throw new NotEditable(`${keys.join('.')} is no list`)
+    if (!isSeq(list)) throw new NotEditable(`${keys.join('.')} is not a list`)
     return list
   }
 
-  /** The keys under which the value is written, or is to be written. */
+  /** Returns the key path at which the value is written in the file, or should be written. */
   #placeOf(keys: Keys): Keys {
     let node: unknown = this.#parsed.document.contents
     let place = keys
@@ -152,7 +157,7 @@ export class SharedYaml {
     return place
   }
 
-  /** A mapping and those that it merges, in the order in which they count. */
+  /** Returns a mapping and the mappings that it merges, in order of precedence. */
   #layersOf(node: unknown): YAMLMap[] {
     const map = this.#resolved(node)
     if (!isMap(map)) return []
@@ -180,12 +185,12 @@ function branchOf(value: Json): Branch | string {
   return new Map(Object.entries(value).map(([key, one]) => [key, branchOf(one)]))
 }
 
-/** The library's messages are not passed on, because they quote the file. */
+/** Parses the YAML. The parser's error messages are not shown, because they quote the file's contents. */
 function plainOf(text: string): Json {
   const document = parseDocument(text, { merge: true, logLevel: 'error' })
   if (document.errors.length > 0) throw new NotEditable(LAYOUT)
   try {
-    // The way through JSON refuses an alias that holds itself.
+    // The JSON round trip rejects circular aliases.
     return JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 }))) as Json
   } catch {
     throw new NotEditable(LAYOUT)

@@ -1,9 +1,9 @@
-/** One item of the list with which an adoption ends. It holds no value. */
+/** An item in the list of notes and remaining steps that adopt prints at the end. Never contains a secret value. */
 import { NotEditable } from '../../../hub/index.ts'
 import { abridged } from '../../../base/text/plural.ts'
 
 export interface Step {
-  /** docs/adopt.md explains each. */
+  /** The category of the step. See docs/adopt.md for each one. */
   readonly kind:
     | 'wiring'
     | 'database'
@@ -16,14 +16,14 @@ export interface Step {
     | 'tests'
     | 'deployment'
   readonly text: string
-  /** To run in the project's folder. */
+  /** Commands to run in the project's folder. */
   readonly commands: readonly string[]
 }
 
-/** A step, and whether it keeps the project from being adopted. */
+/** A step and its list. Steps in `left` block the adoption, while `notes` are informational. */
 export type Item = readonly [list: 'left' | 'notes', kind: Step['kind'], text: string, ...commands: string[]]
 
-/** The verdict adds this run's choices to a command that starts so. */
+/** The command that reruns adopt. The final output adds the current run's options to any command with this prefix. */
 export const AGAIN = 'plenum adopt --allow-dirty'
 
 /** Airflow cannot be connected to Vault until the user has run these commands. */
@@ -38,12 +38,12 @@ export class NotWirable extends NotEditable {
 
 const MAX_NAMES = 6
 
-/** `a, b, c and 4 more` */
+/** Formats a deduplicated, truncated list of names, such as "a, b, c and 4 more". */
 export function someOf(names: Iterable<string>): string {
   return abridged([...new Set(names)], MAX_NAMES)
 }
 
-/** Adds `-e` to a command of Plenum, unless the environment is the default. */
+/** Adds `-e` to a Plenum command, unless the environment is the default. */
 export function inEnvironment(command: string, { environment }: { readonly environment: string }): string {
   return environment === 'dev' ? command : `${command} -e ${environment}`
 }

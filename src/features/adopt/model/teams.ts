@@ -1,6 +1,6 @@
 /**
- * Finds a repository's projects in its own structure: ids such as `project_trading_ibkr`, and the folders `dags/<team>`
- * and `plugins/<team>`. A repository with fewer than two teams is one project, which has the hub's name. Pure.
+ * Infers a repository's projects from IDs such as `project_trading_ibkr`, and from the folders `dags/<team>` and
+ * `plugins/<team>`. A repository with fewer than two teams becomes a single project named after the hub. Pure.
  */
 import type { CodeFile } from '../../../sources/dags/index.ts'
 import { isProjectName } from '../../../hub/index.ts'
@@ -8,19 +8,19 @@ import { mentionsOf, type ProjectRules } from '../../../sources/read/index.ts'
 
 export interface Teams {
   readonly rules: ProjectRules
-  /** The projects that the repository calls so itself. They are declared even without an entry. */
+  /** The projects that the repository names explicitly. They are declared even if they have no entries. */
   readonly named: readonly string[]
 }
 
 export interface Structure {
   readonly hub: string
   readonly isApart?: boolean
-  /** Whether the teams that are found join the declared ones. */
+  /** Whether detected teams are added to the declared projects. */
   readonly addsTeams?: boolean
-  /** The projects of an existing plenum.yaml. No other is added to them. */
+  /** The projects in an existing plenum.yaml. No others are added unless `addsTeams` is set. */
   readonly declared: readonly string[] | undefined
   readonly code: readonly CodeFile[]
-  /** The ids and environment variables that the project defines or asks for. */
+  /** The IDs and environment variables that the project defines or looks up. */
   readonly ids: readonly string[]
 }
 
@@ -29,9 +29,9 @@ const PREFIX = /^(?:project|team)_/
 const NO_TEAM =
   /^(?:_.*|common|shared|core|base|libs?|utils?|utilities|helpers?|hooks|operators|sensors|macros|tasks|sql|queries|scripts|src|configs?|templates|data|tests?|examples?|example_dags|archived?|old|deprecated|dbt|docs|include|modules|dags|plugins)$/
 const HAS_DAG = /\bDAG\(|^[ \t]*@(?:\w+\.)?dag\b|^\s*(?:dag_id|schedule(?:_interval)?):/m
-/** The project for what belongs to no single team. */
+/** The project for entries that do not belong to a single team. */
 const SHARED = 'shared'
-/** The same where teams are apart, and `shared` is the name of a folder. */
+/** Used instead of `SHARED` when teams are isolated, because `shared` is then a folder name. */
 const COMMON = 'common'
 
 export function teamsOf({ hub, isApart = false, addsTeams = false, declared, code, ids }: Structure): Teams {
@@ -41,7 +41,7 @@ export function teamsOf({ hub, isApart = false, addsTeams = false, declared, cod
   const inFolders = teamNames(
     folders.flatMap(({ folder }) => (PREFIX.test(folder) || isPrefix(folder) ? folder.replace(PREFIX, '') : [])),
   )
-  // `project_id` and `team_name` are no teams' ids, so the team has to be followed by a further word.
+  // Require another word after the team name, so that IDs such as `project_id` are not mistaken for teams.
   const inIds = ids.flatMap((id) => {
     const [, rest = '', team = ''] = /^project_(([a-z\d]+)[_/].+)/.exec(id) ?? []
     return inFolders.some((one) => rest.startsWith(one)) || /^(?:id|name|root|dir|path)$/.test(team) ? [] : team
@@ -68,7 +68,7 @@ export function teamsOf({ hub, isApart = false, addsTeams = false, declared, cod
   }
 }
 
-/** Earlier versions made the project `unassigned`. */
+/** Returns the project for entries without a team. Earlier Plenum releases called it `unassigned`. */
 function holdingOf(declared: readonly string[]): string {
   const [only = SHARED, ...others] = declared
   return [SHARED, 'unassigned'].find((name) => declared.includes(name)) ?? (others.length === 0 ? only : SHARED)

@@ -1,11 +1,11 @@
 /**
- * Finds the lines of a settings file that lie inside a value. Such a line can look like anything, also like a name with
- * `=` behind it, so only the file's grammar can tell. Pure.
+ * Finds the lines of a settings file that are inside a value. Such a line can look like anything, including `NAME=`, so
+ * only the file's syntax can identify it. Pure.
  */
 import { isScalar, parseAllDocuments, visit } from 'yaml'
 import { lineCounter } from '../../../sources/clean-up/compose-edit.ts'
 
-/** `start` lines have a name, and the beginning of a value that continues. `inside` lines have no name. */
+/** A `start` line has a name and the beginning of a multi-line value. An `inside` line has only part of a value. */
 export type ValueLines = ReadonlyMap<number, 'start' | 'inside'>
 
 interface Span {
@@ -15,7 +15,7 @@ interface Span {
   readonly isNamed: boolean
 }
 
-/** By the index of the line, from 0. */
+/** Classifies the lines that are part of a value, keyed by zero-based line index. */
 export function valueLines(path: string, text: string): ValueLines {
   const lineAt = lineCounter(text)
   const lines = new Map<number, 'start' | 'inside'>()
@@ -29,13 +29,13 @@ export function valueLines(path: string, text: string): ValueLines {
   return lines
 }
 
-/** An option of airflow.cfg continues on indented lines, also after empty lines and comments. */
+/** Matches an airflow.cfg option that continues on indented lines, even after blank lines and comments. */
 const INDENTED = /^[^\s#;[].*(?:(?:\r?\n(?:[#;].*)?)*\r?\n[ \t}].*)+/gm
 
 const SHELL_LIKE = [
-  // A quoted value. One that is never closed takes the rest of the file.
+  // A quoted value. An unclosed quote extends to the end of the file.
   /^[ \t]*(?:(?:export|ENV|ARG)[ \t]+)?[^\s=:#]+[ \t]*[=:][ \t]*(?:"[^"\\]*(?:\\[^][^"\\]*)*|'[^'\\]*(?:\\[^][^'\\]*)*|`[^`]*)["'`]?/gm,
-  // Lines that a backslash joins.
+  // Lines joined by a trailing backslash.
   /^(?:.*\\\r?\n)+.*/gm,
   // A key or certificate without quotes.
   /^.*-----BEGIN [^]*?(?:-----END .*|(?![^]))/gm,
@@ -56,7 +56,7 @@ function yamlSpans(text: string): Span[] {
       if (start === end) return
       const before = text.slice(text.lastIndexOf('\n', start) + 1, start)
       const spansLines = text.slice(start, end).trimEnd().includes('\n')
-      // An item of a list starts with a name only in `environment`.
+      // List items start with a variable name only under `environment`.
       const list = above.at(-2)
       const isVariable = list !== undefined && 'key' in list && isScalar(list.key) && list.key.value === 'environment'
       spans.push({ start, end, isNamed: key === 'value' ? before.includes(':') : isVariable || !spansLines })

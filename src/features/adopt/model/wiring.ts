@@ -1,8 +1,9 @@
 /**
- * Connects a project's Airflow to the hub's Vault, in the files that start it. The settings of the old backend are
- * removed from all others. Pure.
+ * Connects a project's Airflow to the hub's Vault by editing the files that start it, and removes the old backend's
+ * settings from all other files. Pure.
  *
- * Invariant: an Airflow that reads from another lasting store is left as it is, because its secrets are not here.
+ * Invariant: an Airflow that uses another persistent secret store is left unchanged, because its secrets are not in the
+ * project.
  */
 import { posix } from 'node:path'
 import { BACKEND, shellQuote } from '../../../airflow/settings.ts'
@@ -18,9 +19,9 @@ import { NotWirable } from './step.ts'
 
 export interface Wiring extends ComposeWiring {
   readonly deployment: Deployment
-  /** All files that may hold settings of this Airflow. */
+  /** All files that may contain settings for this Airflow. */
   readonly files: readonly string[]
-  /** The command that imports from the Vault that Airflow reads today. */
+  /** The command that imports secrets from the Vault that Airflow currently uses. */
   readonly importVault: string
 }
 
@@ -33,7 +34,7 @@ export function wire(draft: Draft, wiring: Wiring): void {
   const { settings } = wiring
   for (const path of wiring.files.filter((one) => formatOf(one) !== undefined)) {
     for (const [name, value] of settingsIn(draft, path)) {
-      // In the environment even an empty setting counts, and hides the one that ends in _CMD.
+      // In the environment, even an empty setting takes effect and overrides its `_CMD` variant.
       const isKept = ruling.includes(path)
         ? formatOf(path) === 'compose' || settings.has(name)
         : value === '' && formatOf(path) === 'cfg'
@@ -49,7 +50,7 @@ function wireServices(draft: Draft, wiring: Wiring): void {
   const { files: own, included = [], home } = wiring.deployment
   const files = [...own, ...included]
   const settings = new Map([...wiring.settings].map(([name, value]) => [name, value.replaceAll('$', '$$$$')]))
-  // The paths in an included file begin at its own folder.
+  // Paths in an included file are relative to that file's folder.
   const seenFrom = (file: string, path: string): string => {
     if (!included.includes(file) || path.startsWith('/')) return path
     return posix.relative(posix.dirname(file), posix.join(home, path)).replace(/^(?!\.\.\/)/, './')
@@ -70,15 +71,18 @@ function wireServices(draft: Draft, wiring: Wiring): void {
     setSetting(draft, draft.dotenv, OLD_FOLDER_VARIABLE, undefined)
   for (const name of wiring.devServers) {
     const stays = wired.some((text) => new SharedYaml(text).at(['services', name]) !== undefined)
-    const fate = stays ? 'stays, because others use it or a comment accepts it' : 'is removed'
+    const fate = stays ? 'is kept, because it is still in use or a comment suppresses its finding' : 'is removed'
     draft.remarks.push({
       where: files.join(', '),
-      text: `the dev server ${name} ${fate}. If it runs and has secrets for Airflow, copy them before you stop it: \`${wiring.importVault}\``,
+      text: `the Vault dev server ${name} ${fate}. If it is running and has secrets for Airflow, import them before you stop it: \`${wiring.importVault}\``,
     })
   }
 }
 
-/** `kwargs` are those of the old backend. Its defaults are not those of the command. */
+/**
+ * Builds the import command from the old backend's `kwargs`. Every path is passed explicitly, because the backend and
+ * the command have different defaults.
+ */
 export function importVaultCommand(kwargs: Readonly<Record<string, unknown>> = {}): string {
   const option = (flag: string, key: string, usual: string): string => {
     const value = kwargs[key]
@@ -100,8 +104,8 @@ export interface HubPlace {
 }
 
 /**
- * Whether the keyword arguments of a backend, or the command that prints them, lead to the hub's entries. Other folders
- * of the same Vault are another store.
+ * Checks whether a backend's keyword arguments, or the command that prints them, point to the hub's entries. Other
+ * folders in the same Vault count as a different store.
  */
 export function leadsToHub(text: string, place: HubPlace | undefined): boolean {
   if (namesOwnFile(text)) return true
@@ -115,21 +119,21 @@ export function requireNoOtherStore(draft: Draft, { files, devServers, importVau
   for (const path of files) {
     if (formatOf(path) === undefined) {
       if (!/^[^#]*AIRFLOW__SECRETS__BACKEND/m.test(draft.read(path))) continue
-      throw new NotEditable(`${path} sets a secrets backend: remove that setting first`)
+      throw new NotEditable(`${path} configures a secrets backend; remove that setting first`)
     }
     for (const [name, written] of settingsIn(draft, path)) {
       const value = written.replaceAll(/\$\{(\w+)[^}]*\}/g, (all, used: string) => draft.variable(used) || all)
       if (!BACKEND_SETTING.test(name) || ['', '{}', BACKEND].includes(value)) continue
       if (!leadsToHub(value, place) && !devServers.some((server) => value.includes(`//${server}:`)))
-        throw new NotWirable(`${name} in ${path} leads to another store. Import its secrets, and remove that setting`, [
-          importVault,
-          'plenum adopt --allow-dirty',
-        ])
+        throw new NotWirable(
+          `${name} in ${path} points to another secret store. Import its secrets, then remove that setting`,
+          [importVault, 'plenum adopt --allow-dirty'],
+        )
     }
   }
 }
 
-/** Keeps `.plenum`, which has the store and all credentials, out of the images that are built from the project's folder. */
+/** Excludes `.plenum`, which contains the store and all credentials, from images built from the project's folder. */
 export function ignoreInBuilds(draft: Draft, paths: readonly string[], isContext: boolean): void {
   for (const file of ignoreFilesOf(paths, isContext))
     draft.attempt(file, () => draft.write(file, withRunFolderIgnored(draft.read(file))))

@@ -1,4 +1,4 @@
-/** `plenum agent`: serves until a signal comes. */
+/** `plenum agent`: serves requests until it receives a stop signal. */
 import { type AgentChoice, runAgent } from '../run.ts'
 import { prepareAgentService } from '../unit.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
@@ -16,10 +16,10 @@ export async function agent(
       observer: screen,
       signal,
       onListening({ address, role }) {
-        screen.say(`plenum agent: serves ${role} at ${address}`)
+        screen.say(`plenum agent: serving ${role} at ${address}`)
         screen.document({ address, role })
       },
-      onBack: () => screen.say('plenum agent: Vault answers again'),
+      onBack: () => screen.say('plenum agent: Vault is available again'),
     }),
   )
   return 0

@@ -6,26 +6,26 @@ import { SERVICE_OPTION } from '../../../terminal/schedule.ts'
 
 function parseMode(text: string): number {
   if (/^0?[0-7]{3}$/.test(text)) return Number.parseInt(text, 8)
-  throw new InvalidArgumentError('A mode has three octal digits, such as 660.')
+  throw new InvalidArgumentError('Expected three octal digits, such as 660.')
 }
 
 export const AGENT_COMMAND = defineCommand({
   name: 'agent',
   summary: 'Run a local, read-only caching proxy for Vault',
   description:
-    'Is a Vault address for reading, with its own login, so that its clients need no credential. While Vault is away it serves the last answers, for as long as agent.outage in plenum.yaml allows. On a port, every user of the machine reads as that role.',
+    "Runs a read-only proxy that logs in to Vault itself, so its clients need no credentials. While Vault is unavailable, it serves cached responses for as long as agent.outage in plenum.yaml allows. When it listens on a port, every user on the machine can read with the agent's role.",
   options: {
-    '--role <name>': 'airflow (default), airflow-shared, team-NAME or project-NAME',
+    '--role <name>': 'role to log in as: airflow (default), airflow-shared, team-NAME or project-NAME',
     '--credentials <folder>': {
-      help: "a role's credential folder; needs no plenum.yaml",
+      help: "use this role's credential folder; plenum.yaml is not required",
       env: 'PLENUM_CREDENTIALS',
       conflicts: ['role'],
     },
-    '--config <json>': "the content of agent.json, in place of the folder's file",
-    '--port <number>': { help: "the port on 127.0.0.1 (default: the role's in agent.ports)", parse: parsePort },
-    '--socket <path>': { help: 'listen on this Unix socket instead', conflicts: ['port'] },
-    '--socket-mode <mode>': { help: 'who may connect to it (default: 600)', parse: parseMode },
-    '--store <folder>': 'where the encrypted store lies (default: the credential folder)',
+    '--config <json>': "contents of agent.json, overriding the credential folder's file",
+    '--port <number>': { help: "port on 127.0.0.1 (default: the role's port in agent.ports)", parse: parsePort },
+    '--socket <path>': { help: 'listen on this Unix socket instead of a port', conflicts: ['port'] },
+    '--socket-mode <mode>': { help: 'file permissions of the socket (default: 600)', parse: parseMode },
+    '--store <folder>': 'folder for the encrypted cache (default: the credential folder)',
     '--schedule <by>': SERVICE_OPTION,
   },
   examples: ['plenum agent', 'plenum agent --credentials /etc/trading --socket /run/trading/vault.sock'],

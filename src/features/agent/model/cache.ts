@@ -1,11 +1,12 @@
 /**
- * Keeps Vault's last answer for each path and version, and decides when to ask again. It has no timer, file or socket.
+ * Caches Vault's last response for each path and version, and decides when to refresh it. Uses no timers, files or
+ * sockets.
  *
  * Invariants:
- * - Each kept answer is asked for again after `refreshMs`, also if no client wants it. So a revocation is known before an
- *   outage that begins later than that.
- * - An answer that was replaced has left the store before a client sees its successor.
- * - While Vault is away, clients cause no request to it. Only `tick` sends one probe a step.
+ * - Each cached response is refreshed after `refreshMs`, even if no client requests it. A revocation is therefore
+ *   noticed unless an outage starts within that interval.
+ * - An outdated response is removed from the store before any client sees its replacement.
+ * - While Vault is unavailable, client reads send no requests to it. Only `tick` does, with one probe per backoff step.
  */
 import { mapBounded } from '../../../base/concurrency/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -13,24 +14,30 @@ import type { Sensitive } from '../../../base/sensitive/index.ts'
 export interface VaultResponse {
   readonly status: number
   readonly text: Sensitive<string>
-  /** Changes when the content does. The text has a new request id each time. */
+  /**
+   * A hash that changes only when the content does. `text` cannot be compared, because it has a new request ID each
+   * time.
+   */
   readonly digest: string
 }
 
-/** `shut-out`: Vault refuses the login. */
+/** A failed request to Vault. `away` means that Vault is unavailable, and `shut-out` that it rejects the login. */
 export interface UpstreamFailure {
   readonly trouble: 'away' | 'shut-out'
   readonly why: string
 }
 
 export interface Upstream {
-  /** `isIdleMiss`: Vault had nothing there, and no client has asked since. */
+  /**
+   * Reads a key from Vault. `isIdleMiss` is true if the last response was a 404 and no client has requested the key
+   * since.
+   */
   read(key: string, isIdleMiss?: boolean): Promise<VaultResponse | UpstreamFailure>
   probe(): Promise<UpstreamFailure | undefined>
 }
 
 export interface Kept extends VaultResponse {
-  /** The encoded path below `/v1/`, with `?version=` if one was asked for. */
+  /** The encoded path under `/v1/`, including `?version=` if a version was requested. */
   readonly key: string
   readonly confirmedAt: number
   readonly wantedAt: number
@@ -47,7 +54,7 @@ export interface KeeperOptions {
   readonly refreshMs: number
   readonly outageMs: number
   readonly kept: readonly Kept[]
-  /** Milliseconds on a clock that nobody sets. */
+  /** Returns the time in milliseconds from a monotonic clock. */
   readonly now: () => number
   readonly random: () => number
   readonly save: (kept: readonly Kept[]) => void
@@ -60,7 +67,7 @@ export type CacheResult =
 
 type Held = Omit<Kept, 'wantedAt'> & { wantedAt: number; triedAt: number }
 
-/** Long enough for a monthly DAG. */
+/** How long a response stays cached without being requested. Long enough for a monthly DAG. */
 const UNWANTED_MS = 35 * 86_400_000
 const MAX_KEPT = 10_000
 const MAX_STEP_MS = 30_000
@@ -69,9 +76,9 @@ const AT_ONCE = 4
 export class Keeper {
   readonly #options: KeeperOptions
   readonly #held: Map<string, Held>
-  readonly #asking = new Map<string, Promise<VaultResponse | undefined>>()
-  /** What the log has said of each key in this outage. */
-  readonly #told = new Set<string>()
+  readonly #inFlight = new Map<string, Promise<VaultResponse | undefined>>()
+  /** The events already logged for each key during the current outage. */
+  readonly #reported = new Set<string>()
   #trouble: UpstreamFailure['trouble'] | undefined
   #steps = 0
   #probeAt = 0
@@ -92,7 +99,7 @@ export class Keeper {
     let held = this.#held.get(key)
     if (held !== undefined) held.wantedAt = time
     if (this.#trouble === undefined && (held === undefined || time - held.confirmedAt >= refreshMs)) {
-      const said = await this.#ask(key)
+      const said = await this.#refresh(key)
       if (said !== undefined) return { said, ageMs: 0, isStale: false }
       time = now()
       held = this.#held.get(key)
@@ -108,16 +115,16 @@ export class Keeper {
     return { said: held, ageMs, isStale }
   }
 
-  /** Finds out whether Vault is there and admits the role. */
+  /** Checks whether Vault is available and accepts the role's login. */
   async probe(): Promise<void> {
     const trouble = await this.#options.upstream.probe()
     if (trouble !== undefined) return this.#backOff(trouble)
     if (this.#trouble !== undefined) this.#options.tell({ kind: 'back' })
     this.#trouble = undefined
-    this.#told.clear()
+    this.#reported.clear()
   }
 
-  /** Does what is due. Call it several times a second, one call after the other. */
+  /** Runs any probe, refresh or save that is due. Call it several times a second, never concurrently. */
   async tick(): Promise<void> {
     const { now, refreshMs } = this.#options
     if (this.#trouble !== undefined && now() >= this.#probeAt) await this.probe()
@@ -125,12 +132,13 @@ export class Keeper {
     const due: Held[] = []
     for (const held of this.#held.values()) {
       if (time - held.wantedAt > UNWANTED_MS) this.#forget(held.key)
-      // A refusal gives nothing away, and repeating it would fill the audit log with denials.
+      // Do not refresh a 403. A cached denial exposes nothing, and repeating the request would fill the audit log.
       else if (held.status !== 403 && time - held.triedAt >= refreshMs) due.push(held)
     }
-    // The longest wait comes first, so that a path that always fails cannot hide the revocation of another.
+    // Refresh the least recently tried key first, so that a path that always fails cannot hide the revocation of
+    // another.
     due.sort((a, b) => a.triedAt - b.triedAt)
-    await mapBounded(due, AT_ONCE, async ({ key }) => this.#trouble ?? this.#ask(key))
+    await mapBounded(due, AT_ONCE, async ({ key }) => this.#trouble ?? this.#refresh(key))
     if (now() >= this.#saveAt) this.save()
   }
 
@@ -139,13 +147,13 @@ export class Keeper {
     this.#options.save([...this.#held.values()])
   }
 
-  #ask(key: string): Promise<VaultResponse | undefined> {
-    const asking = this.#asking.get(key) ?? this.#learn(key).finally(() => this.#asking.delete(key))
-    this.#asking.set(key, asking)
-    return asking
+  #refresh(key: string): Promise<VaultResponse | undefined> {
+    const pending = this.#inFlight.get(key) ?? this.#fetch(key).finally(() => this.#inFlight.delete(key))
+    this.#inFlight.set(key, pending)
+    return pending
   }
 
-  async #learn(key: string): Promise<VaultResponse | undefined> {
+  async #fetch(key: string): Promise<VaultResponse | undefined> {
     const time = this.#options.now()
     const last = this.#held.get(key)
     const said = await this.#options.upstream.read(key, last?.status === 404 && last.wantedAt <= last.confirmedAt)
@@ -164,7 +172,10 @@ export class Keeper {
     return said
   }
 
-  /** A flood of names that do not exist never pushes a value out. */
+  /**
+   * Frees a slot if the cache is full. Evicts only error responses, so a flood of nonexistent names never displaces a
+   * value.
+   */
   #makeRoom(): boolean {
     if (this.#held.size < MAX_KEPT) return true
     const spare = [...this.#held.values()].findLast(({ status }) => status !== 200)
@@ -179,7 +190,7 @@ export class Keeper {
 
   #backOff({ trouble, why }: UpstreamFailure): void {
     const { now, random, tell } = this.#options
-    // The random part keeps the agents of many workers from coming back at the same moment.
+    // Add jitter so that the agents on many workers do not all retry at the same moment.
     this.#probeAt = now() + Math.min(MAX_STEP_MS, 1000 * 2 ** this.#steps) * (1 + random() / 10)
     this.#steps += 1
     if (this.#trouble === trouble || this.#trouble === 'shut-out') return
@@ -193,8 +204,8 @@ export class Keeper {
 
   #reportOnce(event: Extract<KeeperEvent, { key: string }>): void {
     const line = `${event.kind} ${event.key}`
-    if (this.#told.has(line) || this.#told.size >= MAX_KEPT) return
-    this.#told.add(line)
+    if (this.#reported.has(line) || this.#reported.size >= MAX_KEPT) return
+    this.#reported.add(line)
     this.#options.tell(event)
   }
 }

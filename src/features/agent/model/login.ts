@@ -1,4 +1,4 @@
-/** The agent's own login. It follows the files of its folder, so a renewed secret ID needs no restart. */
+/** The agent's login to Vault. It rereads the credential files, so a new secret ID takes effect without a restart. */
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import {
   appRoleToken,
@@ -50,7 +50,10 @@ class FolderLogin implements TokenProvider {
     return this.#login.tokens.invalidate(used)
   }
 
-  /** Files are missing or empty for a moment while somebody copies new ones. The last login stays in use then. */
+  /**
+   * Reloads the credentials. Keeps the current login if the files are missing or empty, which happens briefly while
+   * they are being replaced.
+   */
   #follow(): void {
     try {
       const found = this.#read()

@@ -1,15 +1,16 @@
 /**
- * The agent's answers at rest: a line that names the format, a nonce, a tag, and JSON under AES-256-GCM, names included.
+ * The on-disk format of the agent's cache: a format header, a nonce, a tag, and JSON encrypted with AES-256-GCM. Entry
+ * names are encrypted too.
  *
- * Ages count on the time since boot, which nobody sets and which goes on during sleep. Only across a reboot does the
- * wall clock say how much time has passed.
+ * Ages are measured in time since boot, which cannot be adjusted and keeps counting during sleep. The wall clock is
+ * used only across a reboot.
  */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Kept } from './cache.ts'
 
 export interface Moment {
-  /** Empty where the system does not name its boots. */
+  /** The boot ID. Empty if the operating system does not provide one. */
   readonly boot: string
   readonly sinceBootMs: number
   readonly unixMs: number
@@ -24,7 +25,10 @@ const HEAD = Buffer.from('plenum-agent-store 1\n')
 const TAG_AT = HEAD.length + 12
 const TEXT_AT = TAG_AT + 16
 
-/** `bound` names the machine, the Vault and the role. The key fits no others. */
+/**
+ * Derives the cache's encryption key. `bound` identifies the machine, Vault and role, so the key works only for that
+ * combination.
+ */
 export function storeKey(secret: Sensitive<string>, bound: readonly string[]): Buffer {
   return Buffer.from(hkdfSync('sha256', secret.reveal(), JSON.stringify(bound), HEAD, 32))
 }
@@ -37,9 +41,12 @@ export function sealStore(kept: readonly Kept[], key: Buffer, at: Moment): Buffe
   return Buffer.concat([HEAD, nonce, cipher.getAuthTag(), ...sealed])
 }
 
-/** The answers with their times on the present clock, or why they cannot be used. */
+/**
+ * Decrypts the cache, and converts its timestamps to the current clock. Returns a string with the reason if the cache
+ * is unusable.
+ */
 export function openStore(bytes: Buffer, key: Buffer, now: Moment): Kept[] | string {
-  if (!bytes.subarray(0, HEAD.length).equals(HEAD)) return 'has a format that this version does not know'
+  if (!bytes.subarray(0, HEAD.length).equals(HEAD)) return 'has a format that this version of Plenum does not support'
   let stored: Stored
   try {
     const cipher = createDecipheriv('aes-256-gcm', key, bytes.subarray(HEAD.length, TAG_AT), { authTagLength: 16 })
@@ -50,7 +57,7 @@ export function openStore(bytes: Buffer, key: Buffer, now: Moment): Kept[] | str
   }
   const { at, kept } = stored
   const isSameBoot = now.boot !== '' && now.boot === at.boot && now.sinceBootMs >= at.sinceBootMs
-  if (!isSameBoot && now.unixMs < at.unixMs) return 'was written later than the clock says now, so its age is unknown'
+  if (!isSameBoot && now.unixMs < at.unixMs) return 'has a timestamp in the future, so its age is unknown'
   const shift = isSameBoot ? 0 : now.sinceBootMs - at.sinceBootMs - (now.unixMs - at.unixMs)
   return kept.map((one) => ({
     ...one,

@@ -1,4 +1,7 @@
-/** Asks Vault as the agent's role, without retries, and tells Vault's own word from an outage. */
+/**
+ * Sends requests to Vault with the agent's role, without retries, and distinguishes Vault's error responses from an
+ * outage.
+ */
 import { createHash } from 'node:crypto'
 import { PROBE } from '../../../core/audit-log/record.ts'
 import { exactJsonText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -8,7 +11,7 @@ import { AGENT_FILE, type AgentFile } from '../../../core/credentials/agent-file
 import type { VaultResponse, UpstreamFailure, Upstream } from './cache.ts'
 import { agentLogin } from './login.ts'
 
-/** A client waits so long at most when Vault freezes. hvac gives up after 30 s. */
+/** The longest that a client waits if Vault hangs. hvac times out after 30 s. */
 const TIMEOUT_MS = 5000
 const REFUSALS: ReadonlySet<VaultErrorCode> = new Set([
   'vault-denied',
@@ -25,14 +28,14 @@ export async function openUpstream(
   now: () => number,
 ): Promise<Upstream & { close(): Promise<void> }> {
   const login = agentLogin(folder, file, env, now)
-  // On a worker VAULT_ADDR is likely to name the agent itself.
+  // Ignore VAULT_ADDR, because on a worker it probably points to the agent itself.
   const connection = await folderConnection(folder, AGENT_FILE, file, {
     ...env,
     VAULT_ADDR: undefined,
     VAULT_NAMESPACE: undefined,
   })
   const pem = file.certificate === undefined ? undefined : readIn(folder, file.certificate)
-  let mayDoBetter = false
+  let canRetryLogin = false
   const client = new VaultClient({
     ...connection,
     ...(pem === undefined ? {} : { clientCert: pem, clientKey: pem }),
@@ -41,24 +44,25 @@ export async function openUpstream(
     now,
     tokens: {
       token: (transport) => login.token(transport),
-      // The client's own second try would lose a 403 if Vault went away just after it.
+      // Disable the client's built-in retry, which would lose a 403 if Vault became unavailable just afterwards. `read`
+      // retries instead.
       invalidate(used: Sensitive<string>) {
-        mayDoBetter = login.invalidate(used)
+        canRetryLogin = login.invalidate(used)
         return false
       },
     },
   })
   const read = async (key: string, isIdleMiss = false): Promise<VaultResponse | UpstreamFailure> => {
     const first = await readOnce(client, key, isIdleMiss)
-    if ('trouble' in first || first.status !== 403 || !mayDoBetter) return first
+    if ('trouble' in first || first.status !== 403 || !canRetryLogin) return first
     const second = await readOnce(client, key, isIdleMiss)
     return 'trouble' in second && second.trouble === 'away' ? first : second
   }
   return {
     read,
     async probe() {
-      const said = await read('auth/token/lookup-self')
-      return 'trouble' in said ? said : undefined
+      const response = await read('auth/token/lookup-self')
+      return 'trouble' in response ? response : undefined
     },
     close: () => client.close(),
   }
@@ -71,12 +75,13 @@ async function readOnce(
 ): Promise<VaultResponse | UpstreamFailure> {
   const [path = '', version] = key.split('?version=')
   try {
-    // Without the mark, `plenum monitor` would count one miss again at each refresh.
+    // Mark idle refreshes as probes. Otherwise `plenum monitor` would count the same miss again at each refresh.
     const query = { ...(version === undefined ? {} : { version }), ...(isIdleMiss ? { [PROBE]: '1' } : {}) }
     const { status, body } = await client.request('GET', path, { query, exactNumbers: true })
     return responseOf(status, body)
   } catch (error) {
-    // The platform's token cannot be read. Without a login the agent would not learn of a revocation.
+    // The platform token cannot be read. Treat that as a rejected login, because without a login the agent would not
+    // notice a revocation.
     if (error instanceof VaultUsageError && error.code === 'vault-setting')
       return { trouble: 'shut-out', why: error.message }
     if (!(error instanceof VaultError)) throw error

@@ -1,4 +1,4 @@
-/** `plenum backup` and its subcommands: calls the operations, and says what came of them. */
+/** `plenum backup` and its subcommands: runs the operations and prints their results. */
 import { listChecked, type ListedBackup, placeOf } from '../find.ts'
 import { warnIfGone } from '../gone.ts'
 import { originNoun } from '../model/choice.ts'
@@ -28,7 +28,7 @@ type Backup = BackupTaken['backup']
 
 export async function backup(flags: BackupFlags, screen: Screen): Promise<number> {
   if (flags.to === undefined)
-    throw wrongCall('--to has to say where the backup goes', 'give a folder, or s3://BUCKET/FOLDER')
+    throw wrongCall('missing --to, the destination of the backup', 'specify a folder or s3://BUCKET/FOLDER')
   if (flags.schedule !== undefined) {
     await recipientsOf(flags)
     encryptionHeaders(flags)
@@ -49,7 +49,7 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
         login: { role: 'backup', fix: 'run `plenum backup setup`', setUp },
         variables: isBucket ? ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'] : [],
         pod: {
-          folder: needsKeys ? 'a restore test needs the keys in it' : undefined,
+          folder: needsKeys ? 'a restore test needs the keys in that folder' : undefined,
           output: isBucket ? undefined : to,
           recipients: recipient.filter((one) => !isAgeRecipient(one)),
         },
@@ -64,14 +64,18 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
   for (const name of taken.removed)
     screen.say(taken.retained.includes(name) ? `marked ${name} as deleted` : `removed ${name}`)
   if (taken.retained.length > 0)
-    screen.say('the bucket is versioned: it keeps their data until a lifecycle rule expires noncurrent versions')
+    screen.say(
+      'the bucket is versioned, so the data of deleted backups remains until a lifecycle rule expires noncurrent versions',
+    )
   if (taken.notIncluded !== undefined) {
     const { keyFile, environments } = taken.notIncluded
     screen.say(`not in the backup: the unseal key ${keyFile}`)
     screen.say(
-      '  a restore needs it and your private key: keep a copy of both off this machine, apart from the backups',
+      '  a restore needs this key and your private key: keep copies of both off this machine, separate from the backups',
     )
-    screen.say('  on a new machine: `plenum backup restore --from PLACE --identity PRIVATE_KEY --seal UNSEAL_KEY`')
+    screen.say(
+      '  to restore on a new machine: `plenum backup restore --from PLACE --identity PRIVATE_KEY --seal UNSEAL_KEY`',
+    )
     if (environments.length > 0)
       screen.say(
         `not in the backup: the stores of other environments (${environments.join(', ')}); back up each with -e`,
@@ -110,14 +114,14 @@ export async function list(flags: ListFlags, screen: Screen): Promise<number> {
   for (const one of backups) {
     const isForeign = running !== undefined && one.origin !== running
     const cluster =
-      isForeign || hasSeveral ? `; of ${isForeign ? 'ANOTHER ' : ''}${originNoun(one)} ${one.origin.slice(0, 8)}` : ''
+      isForeign || hasSeveral ? `; from ${isForeign ? 'ANOTHER ' : ''}${originNoun(one)} ${one.origin.slice(0, 8)}` : ''
     screen.print(`${one.name}  ${sizeOf(one).padStart(9)}  ${stateOf(one)}${cluster}`)
   }
   screen.document({ backups: backups.map(published), runningOrigin: running ?? null })
   const unchecked = unfetched + backups.filter(({ file }) => file === 'unreadable').length
   const damaged = unreadable + backups.filter(({ file }) => file !== 'ok' && file !== 'unreadable').length
   const total = unreadable + unfetched + backups.length
-  if (total === 0) screen.say(`${flags.from} has no backup of this hub in ${flags.environment}`)
+  if (total === 0) screen.say(`no backups of this hub's ${flags.environment} environment found in ${flags.from}`)
   else if (unchecked > 0)
     screen.fail(
       `${unchecked} of ${total} backups could not be read, and were not checked`,
@@ -133,7 +137,7 @@ export async function list(flags: ListFlags, screen: Screen): Promise<number> {
   if (damaged === 0) return unchecked === 0 ? 0 : 1
   screen.fail(
     `${damaged} of ${total} backups cannot be restored`,
-    'put the files back from a copy, or delete the NAME.json of each; then run `plenum backup --prove`',
+    'replace the damaged files with a copy, or delete NAME.json for each damaged backup; then run `plenum backup --prove`',
     'backup-damaged',
   )
   return 1
@@ -144,8 +148,8 @@ function stateOf(one: ListedBackup): string {
     one.file === 'ok'
       ? proofOf(one)
       : `${one.file === 'unreadable' ? 'NOT CHECKED' : 'DAMAGED'}: its snapshot is ${one.file}`,
-    ...(one.misdated ? ['its time is unreliable'] : []),
-    ...(one.replaced ? ['saved by a restore'] : []),
+    ...(one.misdated ? ['timestamp is unreliable'] : []),
+    ...(one.replaced ? ['taken automatically before a restore'] : []),
   ].join('; ')
 }
 
@@ -160,8 +164,8 @@ export async function restore(name: string | undefined, flags: RestoreFlags, scr
   const approve = approving(flags, screen)
   const done = await run(flags, flags.from, screen, (hub, options) => restoreBackup(hub, { ...options, name, approve }))
   const texts = {
-    restored: `restored from ${done.name}${done.before === undefined ? '' : `; what was there is in ${done.before}`}`,
-    unchanged: `Vault has all that ${done.name} has of it`,
+    restored: `restored from ${done.name}${done.before === undefined ? '' : `; the previous data is saved in ${done.before}`}`,
+    unchanged: `nothing to restore: Vault already has every version of this entry that is in ${done.name}`,
     declined: 'nothing was changed',
   }
   for (const text of [texts[done.outcome], ...done.notes]) screen.say(text)
@@ -171,7 +175,7 @@ export async function restore(name: string | undefined, flags: RestoreFlags, scr
   if (done.unfinished === null || done.unfinished === undefined) return 0
   screen.fail(
     `the restore is not finished: ${done.unfinished}`,
-    'run the same command again, if necessary after `plenum login --admin`; until then `plenum verify` fails',
+    'run the same command again, after `plenum login --admin` if needed; `plenum verify` fails until the restore is finished',
     'restore-unfinished',
   )
   return 1
@@ -182,19 +186,25 @@ function printAfterRestore(
   screen: Screen,
 ): void {
   for (const { what, state, reason } of shutOut)
-    if (state === 'shut out') screen.say(`shut out again: ${what}`)
-    else screen.warn(`${state.toUpperCase()}: ${what} after the backup, and works again`, reason ?? undefined)
+    if (state === 'shut out') screen.say(`blocked again: ${what}`)
+    else
+      screen.warn(
+        `${state.toUpperCase()}: ${what} after the backup, but the restore made it usable again`,
+        reason ?? undefined,
+      )
   const knownUntil = revocationLog?.knownUntil ?? null
   if (shutOut.length === 0 && unfinished === null && knownUntil !== null)
-    screen.say(`the revocation log has nothing to shut out, up to ${isoMinute(knownUntil)}`)
+    screen.say(
+      `nothing needs to be blocked again, according to the revocation log (complete up to ${isoMinute(knownUntil)})`,
+    )
   for (const { kind, id, status, reason, fix, ...check } of rotated) {
     const title = `${kind} ${visible(id)}`
     const why = visible(reason ?? '')
-    if (status === 'works') screen.say(`${title} works at its provider`)
+    if (status === 'works') screen.say(`${title} was tested against its provider and works`)
     else if (status === 'stale') screen.warn(`${title} is stale: ${why}`, fix ?? undefined, 'rotation-stale')
     else if (status === 'expiring') screen.warn(`${title} works, but ${why}`, fix ?? undefined)
     else if (check.cause === 'no-provider')
-      screen.say(`${title} has the value of the backup, and was not tested: ${why}`)
+      screen.say(`${title} has the value from the backup and was not tested: ${why}`)
     else screen.warn(`${title} was not tested, and may be stale: ${why}`, fix ?? undefined)
   }
 }
@@ -205,9 +215,12 @@ async function run<T>(
   screen: Screen,
   operation: (hub: OpenHub, options: BackupOptions) => Promise<T>,
 ): Promise<T> {
-  // Commander lets a subcommand have the options of the command above it.
+  // Commander passes the parent command's options on to its subcommands.
   if (flags.schedule !== undefined)
-    throw wrongCall('only `plenum backup` itself takes --schedule', 'its timer proves as well')
+    throw wrongCall(
+      '--schedule applies only to `plenum backup`, not to its subcommands',
+      'run `plenum backup --schedule`: scheduled backups include restore tests',
+    )
   const hub = openHub(flags, screen, 'unchecked')
   const identities = identitiesOf(flags, screen)
   const shares =
@@ -228,9 +241,9 @@ function proofOf({ proof, declared }: Backup): string {
   const lacks =
     declared === undefined || declared.missing === 0
       ? ''
-      : `; LACKS ${declared.missing} of ${declared.total} declared entries`
-  if (proof === undefined) return `unproven${lacks}`
+      : `; MISSING ${declared.missing} of ${declared.total} declared entries`
+  if (proof === undefined) return `unverified${lacks}`
   const { at, entries, versions, changedSince } = proof
-  const since = changedSince === 0 ? '' : `, ${changedSince} gone from Vault since`
-  return `proven ${isoMinute(at)}: ${entries} entries, ${versions} versions equal${since}${lacks}`
+  const since = changedSince === 0 ? '' : `, ${changedSince} since removed from Vault`
+  return `verified ${isoMinute(at)}: ${entries} entries, ${versions} matching versions${since}${lacks}`
 }

@@ -4,13 +4,13 @@ import { BACKUP_OPTIONS, LIST_OPTIONS, PROVE_OPTIONS, RESTORE_OPTIONS } from './
 
 const commands = () => import('./backup.ts')
 
-const NAME = { '[name]': 'the backup (default: the newest of this cluster)' } as const
+const NAME = { '[name]': "name of the backup (default: this cluster's newest)" } as const
 
 export const BACKUP_COMMAND = defineCommand({
   name: 'backup',
   summary: 'Create, test and restore encrypted backups',
   description:
-    "Takes a snapshot of the environment's Vault, encrypts and stores it, and removes the oldest backups, but never the last proven one. The first and then every seventh is proven: restored in a scratch server on this machine, and compared version by version.",
+    "Takes a snapshot of the environment's Vault, encrypts it and stores it. Removes the oldest backups, but never the last verified one. The first backup, and every seventh after it, is verified by a restore test: it is restored to a temporary server on this machine and compared version by version.",
   options: BACKUP_OPTIONS,
   examples: [
     'plenum backup -e prod --to /var/backups/plenum --recipient backup.pub --prove',
@@ -22,7 +22,7 @@ export const BACKUP_COMMAND = defineCommand({
       name: 'setup',
       summary: 'Create a login for unattended backups',
       description:
-        "Writes the role `backup`, which takes snapshots of the whole Vault and reads every value in the hub's mount, and stores its credentials on this machine. Needs an operator's token. `plenum cluster harden` does the same for a cluster.",
+        "Creates the `backup` role and stores its credentials on this machine. The role can take snapshots of the whole Vault and read every value in the hub's mount. Needs an operator's token. `plenum cluster harden` does the same for a cluster.",
       examples: ['plenum backup setup -e prod'],
       run: async (options, screen) => (await commands()).setup(options, screen),
     }),
@@ -30,7 +30,7 @@ export const BACKUP_COMMAND = defineCommand({
       name: 'list',
       summary: 'List backups and check their integrity',
       description:
-        "Lists this environment's backups, the newest first, and compares each file's size and SHA-256 with its description. Exits with status 1 if one is missing or damaged. Needs neither a key nor the Vault; if Vault answers, it marks backups of another cluster and warns if the last recorded one is gone.",
+        "Lists this environment's backups, newest first, and checks each file against its recorded size and SHA-256. Exits with status 1 if a backup is missing or damaged. Needs no key and no running Vault. If Vault is reachable, it also marks backups from another cluster and warns if the last recorded backup is missing.",
       options: LIST_OPTIONS,
       examples: ['plenum backup list -e prod --from /var/backups/plenum'],
       run: async (options, screen) => (await commands()).list(options, screen),
@@ -39,7 +39,7 @@ export const BACKUP_COMMAND = defineCommand({
       name: 'prove',
       summary: 'Test a backup by restoring it to a temporary server',
       description:
-        "Decrypts the backup, restores it in a scratch server on this machine, compares every version in the hub's mount with the running Vault, and throws the scratch server away.",
+        "Decrypts the backup, restores it to a temporary server on this machine, and compares every version in the hub's mount with the running Vault. The temporary server is then deleted.",
       arguments: NAME,
       options: PROVE_OPTIONS,
       examples: ['plenum backup prove -e prod --from /var/backups/plenum --identity backup.key'],
@@ -49,7 +49,7 @@ export const BACKUP_COMMAND = defineCommand({
       name: 'restore',
       summary: 'Restore a whole backup, or one entry with its history',
       description:
-        "Restores everything into nodes that run with the old seal and were never initialised: do not run `cluster init` first. On a new machine, an embedded store needs its unseal key: pass --seal. With --entry it writes that entry's lost versions on top of its present ones, and changes nothing else. Then it lists what was revoked, removed or retired after the backup, asks, shuts it out again, and tests rotated entries at their providers.",
+        "Restores everything into uninitialised nodes that use the original seal. Do not run `cluster init` first. To restore an embedded store on a new machine, pass its unseal key with --seal. With --entry, it only writes that entry's lost versions on top of the current ones. After a restore, it lists what was revoked, removed or retired since the backup, blocks it again once you confirm, and tests rotated entries against their providers.",
       arguments: NAME,
       options: RESTORE_OPTIONS,
       examples: [

@@ -1,30 +1,32 @@
-/** Decides when a restore must not choose among the backups of several stores, and lists them for the user. Pure. */
+/** Detects when backups from several stores make the choice ambiguous, and lists the candidates for the user. Pure. */
 import { isoMinute } from '../../../base/text/time.ts'
 import type { Backup } from '../../../core/backups/stored.ts'
 
 const SHOWN_PER_ORIGIN = 3
 
-/** What `origin` is the ID of. */
+/** Returns the noun for what a backup's `origin` identifies: a store or a cluster. */
 export function originNoun({ server }: Pick<Backup, 'server'>): string {
   return server === 'plenum' ? 'store' : 'cluster'
 }
 
 /**
- * Why the running store may be one that replaced a lost one, so that its backups are not what a restore is after.
- * `all` has the newest first. An embedded store is created without a question, so it is enough that it came later.
+ * Returns a reason to suspect that the running store replaced a lost one, in which case its backups are the wrong ones
+ * to restore. `all` is sorted newest first. An embedded store is created without confirmation, so it is suspect
+ * whenever it is not the oldest.
  */
 export function doubtAbout(
   running: string,
   all: readonly Pick<Backup, 'server' | 'origin' | 'declared'>[],
 ): string | undefined {
   const newest = all.find(({ origin }) => origin === running)
-  if (newest === undefined) return 'none of the running one'
-  if ((newest.declared?.missing ?? 0) > 0) return 'the newest of the running one lacks declared entries'
-  if (newest.server === 'plenum' && all.at(-1)?.origin !== running) return 'the running one is not the first of them'
+  if (newest === undefined) return 'none of the backups is from the one now running'
+  if ((newest.declared?.missing ?? 0) > 0) return 'the newest backup of the one now running is missing declared entries'
+  if (newest.server === 'plenum' && all.at(-1)?.origin !== running)
+    return 'the one now running is not the oldest, so it may have replaced a lost store'
   return undefined
 }
 
-/** One line for each of the newest backups of every origin. */
+/** Formats the newest few backups of each origin, one per line. */
 export function choicesOf(all: readonly Backup[], running: string | undefined): string[] {
   const counts = new Map<string, number>()
   return all.flatMap((one) => {

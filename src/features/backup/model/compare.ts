@@ -1,9 +1,9 @@
 /**
- * Compares a restored mount with the running one, which goes on changing. A version never changes its value, and its
- * number with its time of creation names it for good. So a version that both have must be equal, and one that the running
- * Vault made before the snapshot must be in it. Every other difference is somebody's work since.
+ * Compares a restored mount with the running one, which may change during the comparison. A version is immutable, and
+ * is identified by its number and creation time. So a version in both mounts must have the same value, and a version
+ * created before the snapshot must be in the restored mount. Any other difference is a change made after the backup.
  *
- * Invariant: values are compared by digests under a key that ends with the comparison.
+ * Invariant: values are compared by keyed digests, and the key is discarded after the comparison.
  */
 import { mapBounded } from '../../../base/concurrency/index.ts'
 import { fingerprint, fingerprintKey } from '../../../base/sensitive/index.ts'
@@ -20,7 +20,9 @@ export interface Sides {
   readonly restored: VaultClient
   readonly running: VaultClient
   readonly mount: string
-  /** The folder of Plenum's own records. Each backup writes one, which pushes out its oldest version. */
+  /**
+   * The folder of Plenum's own records. Each backup writes a new version of a record, which evicts the oldest version.
+   */
   readonly ownFolder: string
   /** A moment just before the snapshot, by the server's clock. */
   readonly before: number
@@ -30,19 +32,24 @@ export interface Sides {
 
 export interface Comparison {
   entries: number
-  /** Versions that both sides have, with equal values. */
+  /** The number of versions that exist in both mounts with equal values. */
   versions: number
-  /** Versions that were read in the backup, and that the running Vault has deleted or dropped since, outside `ownFolder`. */
+  /**
+   * The number of versions in the backup that the running Vault has since deleted or dropped, excluding `ownFolder`.
+   */
   changedSince: number
   readonly faults: string[]
 }
 
-/** A write gets its time before it is committed, so one that began this shortly before a snapshot may have missed it. */
+/**
+ * Vault timestamps a write before committing it, so a write that began within this time before a snapshot may be
+ * missing from the snapshot.
+ */
 const UNDER_WAY_MS = 30_000
 
 export async function compareMounts(sides: Sides): Promise<Comparison> {
   const { restored, running, mount, ownFolder, before, signal } = sides
-  const onBoth = <T>(ask: (client: VaultClient) => Promise<T>) => Promise.all([ask(restored), ask(running)])
+  const onBoth = <T>(query: (client: VaultClient) => Promise<T>) => Promise.all([query(restored), query(running)])
   const listed = await onBoth((client) => listAllSecrets(client, mount, '', { concurrency: client.pace, signal }))
   const paths = [...new Set(listed.flat())]
   const key = fingerprintKey()
@@ -58,7 +65,7 @@ export async function compareMounts(sides: Sides): Promise<Comparison> {
     } else if (now.kind !== 'found' || now.createdAt !== createdAt)
       result.changedSince += path.startsWith(`${ownFolder}/`) ? 0 : 1
     else if (fingerprint(then.data, key) === fingerprint(now.data, key)) result.versions += 1
-    else result.faults.push(`version ${version} of ${path} has another value`)
+    else result.faults.push(`version ${version} of ${path} has a different value`)
   }
 
   let done = 0

@@ -1,15 +1,15 @@
-/** Says how far a restore knows what was revoked, removed or retired after its backup. Pure. */
+/** Determines how complete a restore's record is of what was revoked, removed or retired after the backup. Pure. */
 import { isoMinute } from '../../../base/text/time.ts'
 import { isInFuture } from '../../../core/backups/order.ts'
 import type { StoredLog } from '../../../core/backups/revocation-log.ts'
 import type { Backup } from '../../../core/backups/stored.ts'
 
 export interface Coverage {
-  /** The state of the log beside the backups. */
+  /** The state of the revocation log stored next to the backups. */
   readonly file: StoredLog['state']
-  /** Up to when the events are known, in Unix ms. Null if no copy of the log is known to be complete. */
+  /** The time up to which all events are known, in Unix ms. Null if no copy of the log is known to be complete. */
   readonly knownUntil: number | null
-  /** What may be missing. Each was a warning too. */
+  /** Descriptions of possible gaps in the log. Each is also reported as a warning. */
   readonly gaps: readonly string[]
 }
 
@@ -31,17 +31,19 @@ export function coverageOf({ file, stored, backup, replacedAt }: Sources, now: n
   const isKnown = replacedAt !== undefined
   if (state !== 'ok')
     gaps.push(
-      `the revocation log ${file} is ${state}: ${isKnown ? "only Vault's copy and this machine's were used" : `${UNKNOWN} after the backup may work again`}`,
+      `the revocation log ${file} is ${state}: ${isKnown ? 'only the copies in Vault and on this machine were used' : `${UNKNOWN} after the backup may work again`}`,
     )
   else if (!isKnown)
     gaps.push(
       syncedAt === undefined
         ? `the revocation log ${file} may be incomplete: ${UNKNOWN} after the backup may work again`
-        : `the revocation log is complete only up to ${isoMinute(syncedAt)}: ${UNKNOWN} later may work again`,
+        : `the revocation log is complete only up to ${isoMinute(syncedAt)}: ${UNKNOWN} after that may work again`,
     )
   if (backup.sequence === undefined)
-    gaps.push(`this backup is from a Plenum that kept no revocation log: ${UNKNOWN} with that release may work again`)
+    gaps.push(
+      `this backup was taken by a Plenum release that had no revocation log: ${UNKNOWN} with that release may work again`,
+    )
   else if (backup.markedAt === undefined)
-    gaps.push('Vault has no record of this backup, so other machines may not have logged what they revoked after it')
+    gaps.push('Vault has no record of this backup, so other machines may not have logged their later revocations')
   return { file: state, knownUntil: replacedAt ?? syncedAt ?? null, gaps }
 }

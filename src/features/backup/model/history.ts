@@ -1,13 +1,16 @@
 /**
- * Decides which versions of a backed-up entry are written on top of the present ones. It looks at values alone, so a
- * second run finishes one that was cut off, and after that finds nothing to do. Pure.
+ * Decides which versions of a backed-up entry to write on top of the current ones. It compares only values, so a second
+ * run finishes an interrupted restore, and further runs do nothing. Pure.
  */
 interface Digested {
   /** Undefined for a deleted version. */
   readonly digest: string | undefined
 }
 
-/** The older versions whose values Vault no longer has, then the backup's newest. Lists begin with the oldest. */
+/**
+ * Returns the versions to write: the older ones whose values Vault no longer has, followed by the backup's newest. All
+ * lists are sorted oldest first.
+ */
 export function versionsToWrite<One extends Digested>(saved: readonly One[], present: readonly Digested[]): One[] {
   const unmatched = present.map(({ digest }) => digest)
   const lost = saved.slice(0, -1).filter(({ digest }) => {

@@ -1,17 +1,23 @@
-/** Decides when a proof is due and which backups go. Lists are of one cluster, the newest first. Pure. */
+/**
+ * Decides when a restore test is due and which backups to remove. Each list covers one cluster and is sorted newest
+ * first. Pure.
+ */
 import type { Backup, CheckedBackup } from '../../../core/backups/stored.ts'
 
 type Known = Pick<Backup, 'proof'>
 
-/** The list includes the backup just taken. A proof that failed or was left out stays due. 0 means never. */
+/**
+ * Checks whether none of the last `every` backups, including the one just taken, has passed a restore test. A failed or
+ * skipped test therefore remains due. If `every` is 0, a test is never due.
+ */
 export function isProofDue(backups: readonly Known[], every: number): boolean {
   return every > 0 && backups.slice(0, every).every(({ proof }) => proof === undefined)
 }
 
 /**
- * All that are older than the newest `keep` whole ones, except for the newest whole one that is proven. A damaged backup
- * takes no whole one's place, and stays until it is that old. One that could not be read may be whole and proven, so it
- * stays. 0 keeps all.
+ * Returns the backups to remove: all that are older than the newest `keep` intact ones, except the newest intact backup
+ * that passed a restore test. Damaged backups do not count towards `keep`. Unreadable backups are never removed,
+ * because they may be intact and verified. If `keep` is 0, nothing is removed.
  */
 export function surplus<One extends Known & Pick<CheckedBackup, 'file'>>(backups: readonly One[], keep: number): One[] {
   const whole = backups.filter(({ file }) => file === 'ok')

@@ -1,16 +1,16 @@
-/** What the storage keys of a raft snapshot tell. The values are encrypted, but the keys are plaintext. */
+/** Inspects a raft snapshot through its storage keys, which are plaintext although the values are encrypted. */
 import type { Engine } from '../../../vault/index.ts'
 
 const UUID = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}`
 
 const LEFT_OUT = [
-  // Audit devices would write to the logs of production, or refuse every request because they cannot.
+  // Audit devices would write to the production logs, or block every request if they could not.
   /^core\/(?:local-)?audit(?:\/|$)/,
-  // A standby would connect to the leader of the snapshot's time.
+  // A standby would connect to the node that was leader when the snapshot was taken.
   /^core\/(?:leader\/|lock$)/,
-  // Leases of secrets would be revoked at their providers. Those of tokens keep the tokens valid.
+  // Secret leases would be revoked at their providers. Token leases are retained so that the tokens stay valid.
   /^sys\/expire\/id\/(?!auth\/)/,
-  // Auth methods keep their roles and users, and lose the configuration that names a provider.
+  // Auth methods keep their roles and users, but lose any configuration that points to an external provider.
   /^auth\/[^/]+\/(?!(?:role|role_id|secret_id|secret_id_local|accessor|accessor_local|user)\/|salt$)/,
 ]
 
@@ -20,20 +20,24 @@ const PASSIVE_KEY = new RegExp(
 )
 const PASSIVE_TYPES: ReadonlySet<string> = new Set(['kv', 'generic', 'cubbyhole', 'identity', 'transit', 'totp'])
 
-/** Whether a scratch server must not get this key. No read of the hub's mount depends on it. */
+/**
+ * Checks whether a storage key must be omitted from the scratch server's copy. Reading the hub's mount needs none of
+ * these keys.
+ */
 export function isLeftOut(key: string): boolean {
   const inNamespace = withoutNamespace(key)
   return LEFT_OUT.some((pattern) => pattern.test(inNamespace))
 }
 
-/** OpenBao renames `core/master`, and stores each mount under a key of its own. */
+/** Detects which server took the snapshot. OpenBao renames `core/master` and stores each mount under a separate key. */
 export function serverOfSnapshot(keys: readonly string[]): 'vault' | 'openbao' {
   return keys.some((key) => key === 'core/root-key' || key.startsWith('core/mounts/')) ? 'openbao' : 'vault'
 }
 
 /**
- * Describes each part of a snapshot that may act on other systems. `engines` are those of the running Vault, by UUID: a
- * mount never changes its type. An engine counts unless its type or its keys show it to be passive.
+ * Describes each part of a snapshot that may act on other systems. `engines` lists the running Vault's engines by UUID,
+ * which is reliable because a mount never changes its type. An engine is included unless its type or its keys show that
+ * it is passive.
  */
 export function activeParts(keys: readonly string[], engines: ReadonlyMap<string, Engine>): string[] {
   const isPassive = new Map<string, boolean>()
@@ -57,7 +61,10 @@ export function activeParts(keys: readonly string[], engines: ReadonlyMap<string
   ]
 }
 
-/** The paths that have issued the snapshot's leases of secrets. They show an engine's mount without a running Vault. */
+/**
+ * Returns the paths that issued the snapshot's secret leases. They reveal where an engine is mounted even when no Vault
+ * is running.
+ */
 export function leasedPaths(keys: readonly string[]): string[] {
   const paths = keys.flatMap(
     (key) => /^sys\/expire\/id\/(?!auth\/|sys\/)(.+)\/[^/]+$/s.exec(withoutNamespace(key))?.[1] ?? [],

@@ -1,23 +1,26 @@
 /** The options of `plenum ci`. */
 import type { Flags } from '../../../terminal/globals.ts'
 
-const PROJECT = { '--project <name>': "one team's pipeline, for this project alone" } as const
-const APPROLE = { '--approle': 'sign in with PLENUM_ROLE_ID and PLENUM_SECRET_ID, not by OIDC' } as const
+const PROJECT = { '--project <name>': 'limit the pipeline to this project' } as const
+const APPROLE = { '--approle': 'log in with PLENUM_ROLE_ID and PLENUM_SECRET_ID instead of OIDC' } as const
 
 export const WRITE_OPTIONS = {
-  '--repository <path>': { help: 'such as acme/hub (default: that of origin)', conflicts: ['approle'] },
-  '--branch <name>': 'the protected branch that applies (default: that of origin, else main)',
+  '--repository <path>': {
+    help: "repository path, e.g. acme/hub (default: from the 'origin' remote)",
+    conflicts: ['approle'],
+  },
+  '--branch <name>': "protected branch to apply from (default: origin's default branch, or main)",
   ...PROJECT,
   ...APPROLE,
-  '-y, --yes': 'replace a file that differs without asking',
+  '-y, --yes': 'replace an existing pipeline file without prompting',
 } as const
 export type WriteFlags = Flags<typeof WRITE_OPTIONS>
 
 export const PLAN_OPTIONS = {
-  '--base <commit>': { help: 'the commit of the target branch', required: true },
+  '--base <commit>': { help: 'commit of the target branch to compare with', required: true },
   ...PROJECT,
-  '--offline': 'do not ask Vault',
-  '--comment': 'also put the plan on the pull request, with PLENUM_COMMENT_TOKEN',
+  '--offline': 'do not connect to Vault',
+  '--comment': 'also post the plan on the pull request, using PLENUM_COMMENT_TOKEN',
 } as const
 export type PlanFlags = Flags<typeof PLAN_OPTIONS>
 

@@ -1,4 +1,6 @@
-/** `plenum ci`: writes a pipeline and says what is left to set up; runs its steps. */
+/**
+ * `plenum ci`: writes a pipeline and prints the remaining setup steps. Also runs the pipeline's plan and apply jobs.
+ */
 import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'
 import { applyMerged } from '../apply.ts'
 import { commentOnRequest, planBranch } from '../plan.ts'
@@ -20,10 +22,16 @@ export async function writeCommand(system: System, options: WriteFlags, screen: 
     system,
     observer: screen,
     mayReplace: async (file) =>
-      options.yes === true || (screen.interactive && (await confirmed(`Replace ${file}, and keep a copy?`, screen.io))),
+      options.yes === true ||
+      (screen.interactive && (await confirmed(`Replace ${file}? A copy will be saved.`, screen.io))),
   })
   screen.print(made.written.map((file) => `wrote ${file}`).join('\n') || 'the pipeline is up to date')
-  screen.say(['\nbefore its first run:', ...stepsOf(system, made).map((step, at) => `  ${at + 1}. ${step}`)].join('\n'))
+  screen.say(
+    [
+      '\nbefore the pipeline runs for the first time:',
+      ...stepsOf(system, made).map((step, at) => `  ${at + 1}. ${step}`),
+    ].join('\n'),
+  )
   screen.document(made)
   return 0
 }
@@ -35,17 +43,18 @@ function stepsOf(system: System, { name, branch, secrets, mount, include }: Writ
   const isGithub = system === 'github'
   return [
     mount !== null &&
-      `let Vault trust the jobs' tokens:\n       vault auth enable -path=${mount} jwt\n       vault write auth/${mount}/config oidc_discovery_url=${issuer} bound_issuer=${issuer}`,
+      `configure Vault to trust the jobs' tokens:\n       vault auth enable -path=${mount} jwt\n       vault write auth/${mount}/config oidc_discovery_url=${issuer} bound_issuer=${issuer}`,
     mount !== null &&
-      "make the roles with `plenum apply` (with the operator's token twice: the first gives it the right);\n     in a confined environment, `plenum admin` prints them for Vault's administrator",
-    `protect the branch ${branch}${isGithub ? `, and make the environment ${name} for that branch alone` : ''}`,
+      "create the roles with `plenum apply` (run it twice with the operator's token: the first run grants the permission);\n     in a confined environment, `plenum admin` prints the roles for Vault's administrator",
+    `protect the branch ${branch}${isGithub ? `, and create the environment ${name}, restricted to that branch` : ''}`,
     secrets.length > 0 &&
-      `give the environment ${name} these ${isGithub ? 'secrets' : 'masked, protected variables'}: ${secrets.join(', ')}`,
+      `add these ${isGithub ? 'secrets' : 'masked, protected variables'} to the environment ${name}: ${secrets.join(', ')}`,
     !isGithub &&
       secrets.length > 0 &&
-      'clear "Expand variable reference" for each, or GitLab changes values with a "$"; it cannot mask a value with\n     fewer than 8 characters, a space or several lines',
-    !isGithub && 'for comments, set the masked variable PLENUM_COMMENT_TOKEN to a project token (Reporter, scope api)',
-    include !== null && `add to the list \`include\` in .gitlab-ci.yml:  - local: ${include}`,
+      'clear "Expand variable reference" for each variable, or GitLab will alter values that contain "$"; GitLab cannot\n     mask a value that is shorter than 8 characters or contains a space or line break',
+    !isGithub &&
+      'to post plans as comments, set the masked variable PLENUM_COMMENT_TOKEN to a project token (Reporter, scope api)',
+    include !== null && `add this to the \`include\` list in .gitlab-ci.yml:  - local: ${include}`,
   ].filter((step) => step !== false)
 }
 
@@ -59,7 +68,10 @@ export async function planCommand(options: PlanFlags, screen: Screen): Promise<n
     if (comment) await commentOnRequest(hub, plan, how)
     screen.document({ ...planDocument(plan), ...plan.review, refused: plan.refused })
     if (plan.refused.length === 0) return 0
-    screen.fail('the apply after the merge would refuse a reference', 'the plan shows each, and how to fix it')
+    screen.fail(
+      'a reference would be rejected when this branch is merged and applied',
+      'see the plan for each rejected reference and how to fix it',
+    )
     return 1
   })
 }

@@ -9,7 +9,7 @@ const writing = (system: 'github' | 'gitlab', title: string) =>
     name: system,
     summary: `Write the pipeline for ${title}`,
     description:
-      'Writes a pipeline that checks each pull request, comments its plan, and applies after the merge. Declares its repository and branch in plenum.yaml, so that the next apply makes its roles.',
+      'Writes a pipeline that checks each pull request, posts the plan as a comment, and applies after the merge. Also declares the repository and branch in plenum.yaml, so that the next apply creates the roles for the pipeline.',
     options: WRITE_OPTIONS,
     examples: [`plenum ci ${system} -e prod`, `plenum ci ${system} -e prod --project trading`],
     run: async (options, screen) => (await commands()).writeCommand(system, options, screen),
@@ -18,7 +18,7 @@ const writing = (system: 'github' | 'gitlab', title: string) =>
 export const CI_COMMAND = defineCommand({
   name: 'ci',
   summary: 'Plan on pull requests and apply after the merge',
-  description: 'Writes a pipeline for GitHub or GitLab, and has the steps that it runs.',
+  description: 'Writes a pipeline for GitHub or GitLab, and provides the commands that the pipeline runs.',
   examples: ['plenum ci github -e prod', 'plenum ci gitlab -e prod'],
   commands: [
     writing('github', 'GitHub Actions'),
@@ -35,7 +35,7 @@ export const CI_COMMAND = defineCommand({
       name: 'apply',
       summary: 'Log in as the pipeline and apply, after a merge',
       description:
-        'Applies without asking. Refuses an empty variable, and a commit that is not the newest of its branch.',
+        'Applies without prompting. Fails if a referenced variable is empty, or if the commit is not the newest on its branch.',
       options: APPLY_OPTIONS,
       examples: ['plenum ci apply -e prod'],
       run: async (options, screen) => (await commands()).applyCommand(options, screen),

@@ -1,8 +1,13 @@
-/** Explains why Vault refused a job's token. Vault names one claim, and neither of its two values. Pure. */
+/**
+ * Explains why Vault rejected a job's token. Vault's own error mentions only one claim, without the expected or actual
+ * value. Pure.
+ */
 import { parseRecord } from '../../../base/json/record.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 
-/** One line for each bound claim that the token does not have. Other claims and the signature are never shown. */
+/**
+ * Returns one line for each bound claim that the token does not match. Other claims and the signature are never shown.
+ */
 export function claimMismatches(
   token: Sensitive<string>,
   bound: ReadonlyMap<string, readonly string[]>,
@@ -13,7 +18,7 @@ export function claimMismatches(
   const refused = /claim "([^"]+)"/.exec(refusal)?.[1]
   return [...new Set([...bound.keys(), ...(refused === undefined ? [] : [refused])])].flatMap((claim) => {
     const found = valueOf(claims, claim)
-    const has = `the token's ${claim} is ${found === undefined ? 'missing' : JSON.stringify(found)}`
+    const has = `the token's ${claim} claim is ${found === undefined ? 'missing' : JSON.stringify(found)}`
     const wanted = bound.get(claim)
     const values = [found].flat().flatMap((one) => (typeof one === 'string' ? one : (JSON.stringify(one) ?? [])))
     if (wanted === undefined || values.some((one) => wanted.includes(one)))
@@ -24,7 +29,7 @@ export function claimMismatches(
   })
 }
 
-/** Vault reads a name that starts with `/` as a JSON pointer. */
+/** Looks up a claim. Like Vault, it treats a name that starts with `/` as a JSON pointer. */
 function valueOf(claims: object, claim: string): unknown {
   const keys = claim.startsWith('/')
     ? claim

@@ -1,16 +1,17 @@
 /**
- * The text of a pipeline for GitHub Actions or GitLab CI. Pure.
+ * Generates the pipeline file for GitHub Actions or GitLab CI. Pure.
  *
- * It has three jobs: `check` has no credential, `plan` has one that reads no value, and only `apply` gets the values.
- * Plenum comes from a tarball in the repository, because its name on npm's registry belongs to somebody else.
+ * The pipeline has three jobs: `check` has no credential, `plan` has a credential that cannot read values, and only
+ * `apply` gets the values. Plenum is installed from a tarball in the repository, because the name `plenum` on npm
+ * belongs to an unrelated package.
  */
 import { stringify } from 'yaml'
 import { type Hub, type Pipeline, pipelineFile, type PipelineScope } from '../../../hub/index.ts'
 
-/** Each text in it is a plain name, which needs no quotes. */
+/** The settings of a pipeline. Every string is a plain name that needs no quoting. */
 export interface PipelineDescription extends PipelineScope, Pick<Pipeline, 'system' | 'branch'> {
   readonly name: string
-  /** The hub's folder, from the root of the repository. Empty for the root. */
+  /** The hub's folder, relative to the repository root. Empty if the hub is at the root. */
   readonly folder: string
   readonly approle: boolean
   readonly variables: readonly string[]
@@ -24,14 +25,16 @@ const INSTALL = [
   'npm ci --ignore-scripts --no-audit --no-fund',
 ]
 
-/** The names in the `env` references of one project, or of all. */
+/** Returns the variable names in the `env` references of one project, or of all projects. */
 export function variablesOf({ entries }: Hub, project: string | undefined): string[] {
   const own = entries.filter((entry) => project === undefined || entry.project === project)
   const names = own.flatMap(({ fields }) => [...fields.values()].flatMap((one) => (one.kind === 'env' ? one.name : [])))
   return [...new Set(names)].sort()
 }
 
-/** The name under which CI keeps the value. GitHub allows no secret that begins with `GITHUB_`. */
+/**
+ * Returns the name under which CI stores the variable. GitHub does not allow secret names that start with `GITHUB_`.
+ */
 export function secretName(system: Pipeline['system'], variable: string): string {
   return system === 'github' && /^GITHUB_/i.test(variable) ? `PLENUM_${variable}` : variable
 }
@@ -59,7 +62,7 @@ function scopeOf({ environment, project, folder }: PipelineDescription): string 
 
 function commandsOf(one: PipelineDescription, base: string): { check: string[]; plan: string; apply: string } {
   const plan = `${PLENUM} ci plan ${scopeOf(one)} --base ${base}`
-  // The findings of other teams must not stop a team.
+  // A team's pipeline skips `doctor`, so that other teams' findings cannot block it.
   const doctor = one.project === undefined ? [`${PLENUM} doctor ${one.folder}`.trimEnd()] : []
   return {
     check: [`${plan} --offline`, ...doctor],
@@ -114,7 +117,7 @@ function gitlab(one: PipelineDescription): object {
   const commands = commandsOf(one, '"$CI_MERGE_REQUEST_DIFF_BASE_SHA"')
   const identity = approle ? {} : { id_tokens: { PLENUM_ID_TOKEN: { aud: name } } }
   const request = `${MERGE_REQUEST} && $CI_MERGE_REQUEST_TARGET_BRANCH_NAME == "${branch}"`
-  // No cache, artifact or script of the repository's other jobs comes near the values.
+  // Inherit no cache, artifact or script from the repository's other jobs, which could otherwise read the values.
   const common = { image: 'node:24-bookworm', inherit: { default: ['tags'] }, dependencies: [], before_script: INSTALL }
   const review = { stage: 'test', ...common, variables: { GIT_DEPTH: '0' } }
   return {
@@ -128,7 +131,8 @@ function gitlab(one: PipelineDescription): object {
     [`${name}:apply`]: {
       stage: 'deploy',
       ...common,
-      // Any included file can set a default variable, such as NODE_OPTIONS or a stand-in for a missing password.
+      // Do not inherit default variables: any included file could set one, such as NODE_OPTIONS or a substitute for a
+      // missing password.
       inherit: { ...common.inherit, variables: false },
       rules: ['push', 'web'].map((by) => ({
         if: `$CI_PIPELINE_SOURCE == "${by}" && $CI_COMMIT_BRANCH == "${branch}"`,

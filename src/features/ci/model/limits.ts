@@ -1,4 +1,7 @@
-/** Compares what a pipeline needs with what GitHub and GitLab can store and isolate. Pure. No message has a value. */
+/**
+ * Checks a pipeline against the limits of what GitHub and GitLab can store and isolate. Messages never include a value.
+ * Pure.
+ */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 import type { Pipeline } from '../../../hub/index.ts'
@@ -13,10 +16,12 @@ type System = Pipeline['system']
 
 const MAX_GITHUB_SECRETS = 100
 const MAX_GITHUB_SECRET_BYTES = 48 * 1024
-/** With expansion on, GitLab masks fewer characters still. */
+/**
+ * Matches the values that GitLab can mask. With variable expansion on, GitLab allows even fewer kinds of characters.
+ */
 const MASKABLE_ON_GITLAB = /^[^ \t\r\n\f\v]{8,}$/u
 
-/** The groups of variables that would get the same secret, and so the same value. */
+/** Returns the groups of variables that would map to the same CI secret, and so get the same value. */
 export function collidingNames(system: System, variables: readonly string[]): string[][] {
   if (system !== 'github') return []
   const bySecret = groupBy([...new Set(variables)], (name) => secretName(system, name).toUpperCase())
@@ -36,31 +41,31 @@ export function limitationsOf(needs: Needs): Limitation[] {
 
 function ofGithub({ values }: Needs): (Limitation | undefined)[] {
   const tooMany = {
-    text: `the pipeline needs ${values.size} secrets, and GitHub allows ${MAX_GITHUB_SECRETS} in an environment`,
-    hint: 'use one pipeline per team (--project), or keep values in Vault with `generate` or `external`\nany branch can read a secret of the repository, so do not put the rest there',
+    text: `the pipeline needs ${values.size} secrets, but GitHub allows only ${MAX_GITHUB_SECRETS} per environment`,
+    hint: 'use one pipeline per team (--project), or store values in Vault with `generate` or `external`\ndo not move the rest to repository secrets, which any branch can read',
   }
   return [
     values.size > MAX_GITHUB_SECRETS ? tooMany : undefined,
     aboutValues(values, (value) => Buffer.byteLength(value) > MAX_GITHUB_SECRET_BYTES, {
-      text: 'larger than the 48 KB that GitHub allows for a secret',
-      hint: 'keep the value in Vault: declare the entry as `external`',
+      text: "the value exceeds GitHub's 48 KB limit for a secret",
+      hint: 'store the value in Vault and declare the entry as `external`',
     }),
   ]
 }
 
 function ofGitlab({ values, areTeamsApart }: Needs): (Limitation | undefined)[] {
   const includes = {
-    text: "on GitLab, any file that .gitlab-ci.yml includes can get this pipeline's role and variables",
-    hint: "require the hub owners' approval for .gitlab-ci.yml and every file that it includes, also a team's pipeline\nor give each team a GitLab project of its own",
+    text: "on GitLab, any file included by .gitlab-ci.yml can access this pipeline's role and variables",
+    hint: "require the hub owners' approval for changes to .gitlab-ci.yml and every file it includes, including team pipelines\nor give each team its own GitLab project",
   }
   return [
     areTeamsApart ? includes : undefined,
     aboutValues(values, (value) => !MASKABLE_ON_GITLAB.test(value), {
-      text: 'GitLab cannot mask a value that has fewer than 8 characters, a space or several lines',
-      hint: 'store it protected but unmasked, or keep it in Vault with `generate` or `external`',
+      text: 'GitLab cannot mask a value that is shorter than 8 characters or contains a space or line break',
+      hint: 'store the value as a protected, unmasked variable, or in Vault with `generate` or `external`',
     }),
     aboutValues(values, (value) => value.includes('$'), {
-      text: 'GitLab changes a value with a "$" unless expansion is off',
+      text: 'GitLab alters values that contain "$" unless variable expansion is off',
       hint: 'clear "Expand variable reference" for the variable (in the API: raw=true)',
     }),
   ]

@@ -1,8 +1,9 @@
 /**
- * The plan of a branch, made without any value. Pure.
+ * Computes the plan for a branch without reading any secret values. Pure.
  *
- * It is the ordinary plan with stand-ins: a field's reference stands for its value, and the declarations of the target
- * branch stand for Vault's data, policies and roles. Vault's metadata says which entries exist, and who wrote last.
+ * It runs the normal planner on substitutes: each field's reference replaces its value, and the target branch's
+ * declarations replace Vault's data, policies and roles. Vault's metadata shows which entries exist and who wrote them
+ * last.
  */
 import {
   accessOf,
@@ -38,7 +39,7 @@ import { fingerprint, type FingerprintKey, sensitive } from '../../../base/sensi
 import { plural } from '../../../base/text/plural.ts'
 import { type Review, reviewText } from './review.ts'
 
-/** The hub as one commit has it. */
+/** The hub as of one commit. */
 export type Revision = ResolveOptions
 
 export type Stored = Pick<ActualEntry, 'version' | 'deleted' | 'metadata' | 'changedAt'> | 'absent' | 'hidden'
@@ -64,7 +65,7 @@ export function declaredState(revision: Revision, scope: PipelineScope, key: Fin
   return [...settings.filter(({ kind }) => kind === 'policy' || kind === 'role'), ...entries]
 }
 
-/** The entries of both commits, each at the path where it is to be expected before the merge. */
+/** Returns the entries of both commits, each with the path it should have before the merge. */
 export function entriesOf(before: readonly Desired[], after: readonly Desired[]): DesiredEntry[] {
   return [...new Map([...after, ...before].filter((one) => 'path' in one).map((one) => [one.address, one])).values()]
 }
@@ -73,7 +74,7 @@ interface Compared {
   readonly hub: string
   readonly before: readonly Desired[]
   readonly after: readonly Desired[]
-  /** Empty when Vault was not asked. */
+  /** Vault's metadata for each entry. Empty in offline mode. */
   readonly stored: ReadonlyMap<Address, Stored>
   readonly key: FingerprintKey
 }
@@ -91,7 +92,7 @@ export function previewPlan({ hub, before, after, stored, key }: Compared): Plan
   })
   const settings = before.filter((one) => 'settings' in one).map((one) => ({ ...one, managed: true }))
   const plan = makePlan(after, [...settings, ...entries], { overwrite: false, shadowing: [] })
-  // Only Vault knows a version.
+  // The version of an entry is unknown unless it was read from Vault.
   const changes = plan.changes.map((change) => (stored.has(change.address) ? change : { ...change, cas: 0 }))
   return withDrift({ ...plan, changes }, stored)
 }
@@ -100,7 +101,10 @@ function asApplied({ external, metadata }: DesiredEntry): Stored {
   return { version: 1, deleted: false, changedAt: 0, metadata: external ? {} : { ...metadata, [WRITTEN_VERSION]: '1' } }
 }
 
-/** Equal references say nothing about a version that somebody else wrote. */
+/**
+ * Reports entries that someone else wrote last as drift, because an unchanged reference does not show that their value
+ * is unchanged.
+ */
 function withDrift(plan: Plan, stored: Compared['stored']): Plan {
   const drifted = plan.changes.flatMap(({ action, kind, address, fields }): Drift[] => {
     const found = stored.get(address)
@@ -117,31 +121,37 @@ const UNPAINTED: Paint = { good: String, bad: String, warn: String, dim: String,
 
 export interface BranchPlan extends Plan {
   readonly review: Review
-  /** The references that the apply after the merge would refuse. */
+  /** The references that the apply after the merge would reject. */
   readonly refused: readonly Blocked[]
 }
 
-/** What needs a review comes first, so that a long plan cannot push it out of a comment. */
+/**
+ * Renders the plan as text. The items that need review come first, so that they survive when a long comment is
+ * truncated.
+ */
 export function previewText(
   { review, refused, ...plan }: BranchPlan,
   how: { readonly all: boolean; readonly offline: boolean; readonly now: number },
 ): string {
   const rows = isEmptyPlan(plan) ? 'no changes found' : renderPlan(plan, { ...how, paint: UNPAINTED })
   const unseen =
-    plan.hidden.length === 0 ? '' : `\n${plan.hidden.length} not compared: the role of branches may not look there`
-  const compared = how.offline ? 'the target branch; Vault was not asked' : "the target branch and Vault's metadata"
-  const heading = `${plural(refused.length, 'reference')} would be refused after the merge\n\n`
+    plan.hidden.length === 0 ? '' : `\n${plan.hidden.length} not compared: the pull request role has no access to them`
+  const compared = how.offline ? 'the target branch; Vault was not queried' : "the target branch and Vault's metadata"
+  const heading = `${plural(refused.length, 'reference')} would be rejected after the merge\n\n`
   const refusals =
     refused.length === 0 ? '' : renderRows([refused.map(blockedRow)], heading, { ...how, paint: UNPAINTED })
   return `${refusals}${reviewText(review)}${rows}${unseen}\n\ncompared with ${compared}\nvalues are compared only after the merge`
 }
 
-/** GitHub takes 65,536 characters. */
+/** GitHub limits a comment to 65,536 characters. */
 const MAX_COMMENT_LENGTH = 60_000
 
-/** Its first line is the same in each run. The plan is an indented block, which no name in it can end. */
+/**
+ * Builds the pull request comment. The first line is the same in every run, so that a later run can find the comment.
+ * The plan is an indented code block, so no name in the plan can break out of it.
+ */
 export function commentText(name: string, preview: string): string {
   const block = preview.replaceAll(/^/gm, '    ')
   const cut = block.length > MAX_COMMENT_LENGTH ? `${block.slice(0, MAX_COMMENT_LENGTH)}…` : block
-  return `### Plan of \`${name}\`\n\n${cut}\n\nThe log of the job has every line.`
+  return `### Plan of \`${name}\`\n\n${cut}\n\nSee the job log for the full plan.`
 }

@@ -1,4 +1,7 @@
-/** What the reviewer of a pull request has to see besides the plan: references, moves between teams, and sharing. Pure. */
+/**
+ * Collects the changes that a pull request's reviewer must see besides the plan: references, moves between teams, and
+ * sharing. Pure.
+ */
 import { relative } from 'node:path'
 import { table } from '../../../base/text/table.ts'
 import { type Address, addressOf } from '../../../core/plan/index.ts'
@@ -25,9 +28,11 @@ export type ReferenceChange = {
   readonly project: string
   readonly field: string
   readonly kind: 'env' | 'file' | 'vault'
-  /** `$NAME`, `file keys/a.pem` or `password of company/proxy`. */
+  /** The reference as displayed, such as `$NAME`, `file keys/a.pem` or `password of company/proxy`. */
   readonly reference: string
-  /** What the field had in this project on the target branch. Null if that was no such reference. */
+  /**
+   * The field's reference in this project on the target branch. Null if it had no `env`, `file` or `vault` reference.
+   */
   readonly before: string | null
 }
 
@@ -43,13 +48,13 @@ export type SharingChange = {
   readonly to: Sharing
 }
 
-/** A project's reference to something that another project used on the target branch, and no longer does. */
+/** A project's reference to a source that another project used on the target branch but no longer uses. */
 export type Takeover = Omit<ReferenceChange, 'before' | 'kind'> & { readonly from: string }
 
 export interface Review {
   readonly references: ReferenceChange[]
   readonly takeovers: Takeover[]
-  /** New `external` entries. An import or sync stores the value of that id for the project. */
+  /** New `external` entries. An import or sync will store the value with that id under the project. */
   readonly claims: { readonly address: Address; readonly project: string }[]
   readonly moves: Move[]
   readonly sharing: SharingChange[]
@@ -59,13 +64,13 @@ interface Revisions {
   /** Undefined if the target branch has no usable hub. */
   readonly base: ResolveOptions | undefined
   readonly head: ResolveOptions
-  /** Default: all. */
+  /** The project to review. Default: all projects. */
   readonly project: string | undefined
 }
 
 const addressOfEntry = ({ kind, id }: DeclaredEntry): Address => addressOf(kind, id)
 
-/** A renamed project keeps its name in Vault, and is the same team. */
+/** Identifies an entry's team by its name in Vault, which stays the same when the project is renamed. */
 const teamOf = ({ hub }: ResolveOptions, { project }: DeclaredEntry): string => vaultNameOf(hub, project)
 
 export function reviewOf({ base, head, project }: Revisions): Review {
@@ -103,7 +108,10 @@ export function reviewOf({ base, head, project }: Revisions): Review {
   return { references, takeovers, claims, moves, sharing }
 }
 
-/** Such a reference is no longer refused, although the variable or file may still have the other team's value. */
+/**
+ * Finds references to a variable or file that another team has stopped using. They are no longer rejected, although the
+ * source may still contain the other team's value.
+ */
 function takeoversOf(base: ResolveOptions, head: ResolveOptions): Takeover[] {
   const uses = unlistedUses(head.hub)
   const contested = new Set(contestsOf(head, uses).map(({ reference }) => reference))
@@ -123,7 +131,7 @@ function sharingOf(entry: DeclaredEntry | undefined): Sharing {
   return sharedWith === 'all' ? sharedWith : [...new Set(sharedWith)].sort()
 }
 
-/** A link is shown with its target, because a pull request can change that alone. */
+/** Describes a reference. A symlink is shown with its target, because a pull request can change just the target. */
 function nameOf(revision: ResolveOptions, { reference }: ReferenceUse): string {
   const { hub, files } = revision
   const name = describeReference(reference, hub)
@@ -132,8 +140,8 @@ function nameOf(revision: ResolveOptions, { reference }: ReferenceUse): string {
 }
 
 /**
- * The references that an apply would refuse: those that this branch causes, and those that the target branch has
- * already, which must not stop the pull requests of other teams.
+ * Returns the references that an apply would reject. `added` lists those caused by this branch. `existing` lists those
+ * already on the target branch, which must not block other teams' pull requests.
  */
 export function refusalsOf({ base, head, project }: Revisions): Record<'added' | 'existing', BrokenReference[]> {
   const keyOf = (revision: ResolveOptions, { entry, reference }: ReferenceUse): string => {
@@ -152,13 +160,16 @@ export function refusalsOf({ base, head, project }: Revisions): Record<'added' |
     const list = wasRefused.get(keyOf(head, use)) === true ? existing : added
     if (refusal !== undefined) list.push(brokenReference(use, refusal))
   }
-  // A team's own pipeline has only that team's values.
+  // A team's own pipeline has only that team's values, so its references cannot conflict with another team's.
   const unlisted = project === undefined ? unlistedUses(head.hub) : []
   const fresh = unlisted.filter((use) => !wasRefused.has(keyOf(head, use)) && refusalIn(head, use) === undefined)
   return { added: [...added, ...contestsOf(head, fresh).map((one) => contestRefusal(head.hub, one))], existing }
 }
 
-/** Each section ends with an empty line. Empty if there is nothing to review. */
+/**
+ * Renders the review as sections that each end with a blank line. Returns an empty string if there is nothing to
+ * review.
+ */
 export function reviewText({ references, takeovers, claims, moves, sharing }: Review): string {
   const named = (address: Address): string => address.replace(':', ' ')
   const readers = (one: Sharing): string => (one === 'all' ? 'all teams' : one.join(', ') || 'nobody')

@@ -34,10 +34,10 @@ export async function init(flags: InitFlags, screen: Screen): Promise<number> {
   )
   screen.document(done)
   screen.say(
-    `every node serves; ${done.threshold} of ${done.shares} shares ${done.kind === 'unseal' ? 'unseal a node and ' : ''}make a root token`,
+    `all nodes are serving; ${done.threshold} of ${done.shares} key shares are needed to ${done.kind === 'unseal' ? 'unseal a node or ' : ''}generate a root token`,
   )
   screen.say(
-    `give each holder their file; next: \`plenum cluster harden${done.files.length > done.shares ? ' --identity FILE' : ''}\``,
+    `give each key holder their file, then run \`plenum cluster harden${done.files.length > done.shares ? ' --identity FILE' : ''}\``,
   )
   return done.files.some(({ unwritten }) => unwritten !== undefined) ? 1 : 0
 }
@@ -52,7 +52,7 @@ function showKeys(files: readonly KeyFile[], screen: Screen): void {
     screen.fail(`${shown(file)} cannot be written: ${unwritten.why}`, hint, 'cluster-keys-unwritten')
     screen.insist(unwritten.message)
   }
-  screen.say('initialised; waiting until every node is unsealed and votes')
+  screen.say('initialised; waiting for every node to be unsealed and become a voter')
 }
 
 export async function unseal(flags: UnsealFlags, screen: Screen): Promise<number> {
@@ -61,7 +61,7 @@ export async function unseal(flags: UnsealFlags, screen: Screen): Promise<number
   )
   screen.document(done)
   screen.say(
-    `${done.unsealed.length === 0 ? 'no node was sealed' : `unsealed ${done.unsealed.join(', ')}`}; ${done.leader} leads`,
+    `${done.unsealed.length === 0 ? 'no node was sealed' : `unsealed ${done.unsealed.join(', ')}`}; the leader is ${done.leader}`,
   )
   return 0
 }
@@ -83,15 +83,13 @@ export async function harden(flags: HardenFlags, screen: Screen): Promise<number
   if (done.issued.length > 0)
     screen.say(`new credentials in .plenum/credentials/${flags.environment}: ${done.issued.join(', ')}`)
   screen.say(
-    { declined: 'nothing was changed', unchanged: 'the cluster has all that harden makes', changed: 'done' }[
-      done.outcome
-    ],
+    { declined: 'nothing was changed', unchanged: 'the cluster is already hardened', changed: 'done' }[done.outcome],
   )
   if (done.rootEnded) {
     screen.say(
-      `the root token has ended. You are logged in as ${admin}; \`plenum login --admin ${admin}\` does that again`,
+      `the root token was revoked. You are logged in as ${admin}; to log in again later, run \`plenum login --admin ${admin}\``,
     )
-    screen.say('the way back, with a quorum of shares: `plenum cluster root-token --generate`')
+    screen.say('to get a new root token, run `plenum cluster root-token --generate` with a quorum of key shares')
     warnOfToken(screen)
   }
   return done.outcome === 'declined' ? 1 : 0
@@ -106,8 +104,8 @@ async function oidcOf(
   if (issuer !== undefined && id !== undefined && file !== undefined)
     return { issuer, id, secret: await secretIn(file, screen, signal) }
   throw wrongCall(
-    'the OIDC client is incomplete',
-    'give --oidc-issuer, --oidc-client-id and --oidc-secret-file together',
+    'the OIDC client settings are incomplete',
+    'pass --oidc-issuer, --oidc-client-id and --oidc-secret-file together',
   )
 }
 
@@ -119,11 +117,13 @@ export async function rootToken(flags: RootTokenFlags, screen: Screen): Promise<
   )
   screen.document({ token: token.reveal() })
   screen.print(token.reveal())
-  screen.say('this token may do everything, for ever; with it in VAULT_TOKEN, `plenum cluster harden` ends it')
+  screen.say(
+    'this token has unlimited access and never expires; to revoke it, run `plenum cluster harden` with it in VAULT_TOKEN',
+  )
   return 0
 }
 
 function warnOfToken(screen: Screen): void {
   if (readVaultEnvironment(screen.io.env).token !== undefined)
-    screen.warn('VAULT_TOKEN is set, and counts before this session', 'unset it')
+    screen.warn('VAULT_TOKEN is set and takes precedence over this session', 'unset VAULT_TOKEN to use the session')
 }

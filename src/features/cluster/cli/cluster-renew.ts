@@ -1,4 +1,4 @@
-/** `plenum cluster renew`: renews certificates and credentials, or writes the timer that does. */
+/** `plenum cluster renew`: renews certificates and credentials, or writes a scheduled job that renews them. */
 import { renewCluster } from '../renew.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { sayRenewal } from '../../credentials/cli/index.ts'
@@ -24,7 +24,9 @@ export async function renew(options: RenewFlags, screen: Screen): Promise<number
     renewCluster(hub, { ...options, observer: screen, signal }),
   )
   for (const { name, renewed, ends } of nodes)
-    screen.say(`${name} ${renewed ? 'serves a new' : 'keeps its'} certificate, until ${ends.slice(0, 10)}`)
+    screen.say(
+      `${name} ${renewed ? 'serves a new' : 'keeps its current'} certificate, valid until ${ends.slice(0, 10)}`,
+    )
   if (credentials !== undefined) sayRenewal(credentials, screen)
   for (const { message, hint, code } of problems) screen.fail(message, hint, code)
   screen.document({ certificates: nodes, credentials, errors: problems })

@@ -1,4 +1,4 @@
-/** `plenum cluster status`: the facts on stdout, then what is wrong and what to do on stderr. */
+/** `plenum cluster status`: prints the cluster's state to stdout, then problems and their fixes to stderr. */
 import { type ClusterStatus, clusterStatus } from '../keys/status.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { atNodes } from './cluster-keys.ts'
@@ -29,15 +29,15 @@ function nodeRows({ nodes, members = [] }: ClusterStatus): Row[] {
         'node',
         `${address}  ${state}`,
         own?.version,
-        hasOldCa === true && 'certificate of the old CA',
-        ends !== undefined && `certificate until ${isoMinute(ends)}`,
+        hasOldCa === true && 'certificate signed by the old CA',
+        ends !== undefined && `certificate expires ${isoMinute(ends)}`,
       ],
     ),
     ['leader', nodes.find(({ leader }) => leader !== undefined)?.leader ?? 'none'],
     ...members.map(
       ({ name, isVoter, isHealthy, lag }): Row => [
         'member',
-        `${name}  ${isVoter ? 'votes' : 'does not vote'}`,
+        `${name}  ${isVoter ? 'voter' : 'non-voter'}`,
         isHealthy ? 'healthy' : 'unhealthy',
         `lag ${lag}`,
       ],
@@ -58,10 +58,13 @@ function insideRows({ audit = [], credentials = [], backup }: ClusterStatus): Ro
       ({ role, state, expiresAt }): Row => [
         'credentials',
         `${role}  ${state}`,
-        expiresAt !== undefined && `until ${isoMinute(expiresAt)}`,
+        expiresAt !== undefined && `expires ${isoMinute(expiresAt)}`,
       ],
     ),
     ['backup', backup && (last === undefined ? 'none' : `${isoMinute(last.takenAt)} in ${last.place}`)],
-    ['proof', last && (proven === undefined ? 'unproven' : `${proven.name}, proven ${isoMinute(proven.provenAt)}`)],
+    [
+      'restore test',
+      last && (proven === undefined ? 'none passed' : `${proven.name}, passed ${isoMinute(proven.provenAt)}`),
+    ],
   ]
 }

@@ -1,2 +1,2 @@
-/** What other commands use of `plenum cluster`. */
+/** The parts of `plenum cluster` that other commands use. */
 export { identitiesOf } from './key-input.ts'

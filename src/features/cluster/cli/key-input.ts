@@ -1,4 +1,6 @@
-/** Gets private keys, shares and passwords from files or from the person. None of them is ever an argument. */
+/**
+ * Reads private keys, key shares and passwords from files or prompts. They are never passed as command-line arguments.
+ */
 import type { AdministratorOptions } from '../keys/administrator.ts'
 import type { ShareOptions } from '../keys/unseal.ts'
 import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
@@ -8,11 +10,11 @@ import { askNewPassword, askSecret } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { KeyFlags } from './options.ts'
 
-/** Asks once for each key's passphrase. */
+/** Returns the private keys passed with `--identity`. Prompts at most once for each key's passphrase. */
 export function identitiesOf({ identity: files = [] }: KeyFlags, { interactive, io }: Screen): Identities {
   const known = new Map<string, Sensitive<string>>()
   async function passphrase(file: string): Promise<Sensitive<string>> {
-    const answer = known.get(file) ?? (await askSecret(`Passphrase of ${file}`, io))
+    const answer = known.get(file) ?? (await askSecret(`Passphrase for ${file}`, io))
     known.set(file, answer)
     return answer
   }
@@ -25,12 +27,12 @@ export function sharesOf(flags: KeyFlags, screen: Screen): ShareOptions['shares'
   return async (needed) => {
     if (flags.shares !== undefined)
       return (await import('../../../terminal/unseal-shares.ts')).sharesFromFiles(flags.shares, identities, screen.io)
-    if (!screen.interactive) throw nobodyToAsk('shares', 'add --identity or --shares')
+    if (!screen.interactive) throw nobodyToAsk('shares', 'pass --identity or --shares')
     const typed: Sensitive<string>[] = []
     while (typed.length < needed) {
-      const share = (await askSecret(`Share (${needed - typed.length} to go; nothing to stop)`, screen.io)).map(
-        (text) => text.trim(),
-      )
+      const share = (
+        await askSecret(`Share (${needed - typed.length} more needed; leave empty to stop)`, screen.io)
+      ).map((text) => text.trim())
       if (share.reveal() === '') break
       typed.push(share)
     }
@@ -50,11 +52,11 @@ export function passwordOf(
 ): AdministratorOptions['password'] {
   return async (isNew) => {
     if (file !== undefined) return secretIn(file, screen, signal)
-    if (!screen.interactive) throw nobodyToAsk(`the password of ${admin}`, 'add --password-file')
-    return (isNew ? askNewPassword : askSecret)(`Password of ${admin}`, screen.io)
+    if (!screen.interactive) throw nobodyToAsk(`the password for ${admin}`, 'pass --password-file')
+    return (isNew ? askNewPassword : askSecret)(`Password for ${admin}`, screen.io)
   }
 }
 
 function nobodyToAsk(what: string, hint: string): CommandError {
-  return wrongCall(`this needs ${what}, and there is nobody to ask`, hint)
+  return wrongCall(`cannot prompt for ${what}: not running in a terminal`, hint)
 }

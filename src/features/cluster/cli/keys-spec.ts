@@ -10,7 +10,7 @@ export const KEY_COMMANDS = [
     name: 'init',
     summary: 'Initialize the cluster and encrypt a key share for each holder',
     description:
-      'Initialises the cluster, writes a share for each holder and the root token, all encrypted, and waits until every node is unsealed and votes. A cluster that initialised itself gets its recovery keys.',
+      'Initialises the cluster, writes an encrypted key share for each holder and the encrypted root token, and waits until every node is an unsealed voter. If the cluster initialised itself, this creates its recovery keys instead.',
     options: INIT_OPTIONS,
     examples: ['plenum cluster init -e prod --holder platform.pub --holder security.asc --holder safe.pub'],
     run: async (options, screen) => (await commands()).init(options, screen),
@@ -19,7 +19,7 @@ export const KEY_COMMANDS = [
     name: 'unseal',
     summary: 'Unseal every sealed node',
     description:
-      'Gives shares to every sealed node, joins new nodes and waits for a leader. The nodes count the shares, so each holder can run it on their own machine. With --identity alone it takes the shares in --keys that this opens.',
+      'Submits key shares to every sealed node, joins new nodes to the cluster and waits for a leader. The nodes remember submitted shares, so each holder can run this on their own machine. With --identity but no --shares, it uses the shares in the --keys folder that the private key can decrypt.',
     options: UNSEAL_OPTIONS,
     examples: [
       'plenum cluster unseal -e prod --identity platform.key',
@@ -31,7 +31,7 @@ export const KEY_COMMANDS = [
     name: 'harden',
     summary: 'Set up access and an administrator, then revoke the root token',
     description:
-      "Checks the audit devices. Makes the hub's mount, policies, roles and credentials, a rate limit, the sign-in for people and an administrator. Ends the root token once the administrator has signed in. Writes no secret's value.",
+      "Checks the audit devices. Creates the hub's mount, policies, roles and credentials, a rate limit, a login method for users, and an administrator. Revokes the root token once the administrator has logged in. Writes no secret values.",
     options: HARDEN_OPTIONS,
     examples: ['plenum cluster harden -e prod --identity platform.key'],
     run: async (options, screen) => (await commands()).harden(options, screen),
@@ -40,7 +40,7 @@ export const KEY_COMMANDS = [
     name: 'status',
     summary: 'Check members, seal, certificates, credentials and backups',
     description:
-      'Asks every node and the leader, and changes nothing. Ends with 1 if something is broken, and with 0 if there are only warnings.',
+      'Queries every node and the leader without changing anything. Exits with status 1 if there are errors, and 0 if there are only warnings.',
     options: STATUS_OPTIONS,
     examples: ['plenum cluster status -e prod', 'plenum cluster status -e prod --wait 1m --json'],
     run: async (options, screen) => (await import('./cluster-status.ts')).status(options, screen),
@@ -50,7 +50,7 @@ export const KEY_COMMANDS = [
     name: 'root-token',
     summary: 'Print the first root token, or create one from key shares',
     description:
-      'Prints the root token that init wrote. After harden has ended that one, --generate makes a new one. It may do everything and never expires: harden ends it again.',
+      'Prints the root token that `cluster init` wrote. If `cluster harden` has revoked that token, use --generate to create a new one. A root token has unlimited access and never expires, so run `cluster harden` afterwards to revoke it.',
     options: ROOT_TOKEN_OPTIONS,
     examples: [
       'plenum cluster root-token -e prod --identity platform.key',

@@ -6,50 +6,56 @@ import { scheduleOptions } from '../../../terminal/schedule.ts'
 import { YES } from '../../../terminal/shared-options.ts'
 
 const DIR = { '--dir <folder>': "the cluster's folder (default: cluster/ENV in the hub)" } as const
-const NODE = { '--node <name>': { help: 'only this node, such as bao-2', repeat: true } } as const
+const NODE = { '--node <name>': { help: 'act only on this node, e.g. bao-2', repeat: true } } as const
 
 function parseCount(text: string): number {
   if (/^[1-9]\d{0,6}$/.test(text)) return Number(text)
-  throw new InvalidArgumentError('Give a whole number from 1.')
+  throw new InvalidArgumentError('Expected a whole number of at least 1.')
 }
 
 const ANY_DIR = { '--dir <folder>': "the cluster's folder, if it has one (default: cluster/ENV)" } as const
 const KEYS = {
-  '--keys <folder>': "the encrypted shares and root token (default: keys in the cluster's folder)",
+  '--keys <folder>': "folder of the encrypted key shares and root token (default: keys/ in the cluster's folder)",
 } as const
 const WAIT = {
   '--wait <duration>': { help: 'how long to wait for the nodes (default: 2m)', parse: parseDuration },
 } as const
 const IDENTITY = {
-  '--identity <file>': { help: 'a private age or PGP key that opens what init wrote', repeat: true },
+  '--identity <file>': { help: 'private age or PGP key that decrypts the files from `cluster init`', repeat: true },
 } as const
 const SHARES = {
-  '--shares <file>': { help: 'an encrypted share, or clear ones by line; - is standard input', repeat: true },
+  '--shares <file>': {
+    help: 'file with an encrypted key share, or plaintext shares one per line (- for stdin)',
+    repeat: true,
+  },
 } as const
 const ADMINISTRATOR = {
-  '--admin <name>': 'the name that the administrator signs in with (default: admin)',
-  '--password-file <file>': "the administrator's password; - is standard input (default: ask)",
+  '--admin <name>': "the administrator's login name (default: admin)",
+  '--password-file <file>': "file with the administrator's password, or - for stdin (default: prompt)",
 } as const
 
 export const CONFIG_OPTIONS = {
-  '--node <host>': { help: 'HOST or HOST:PORT of a node, which takes the next port too', repeat: true },
+  '--node <host>': { help: 'HOST or HOST:PORT of a node; the node also uses PORT+1', repeat: true },
   '--balancer <host>': 'HOST or HOST:PORT of a load balancer; writes haproxy.cfg',
-  '--compose': 'one node as a compose service that initialises and unseals itself',
-  '--server <kind>': { help: 'default: openbao', choices: ['openbao', 'vault'] },
-  '--seal <kind>': { help: 'default: static, for vault shamir', choices: ['static', 'shamir', 'transit'] },
-  '--tls-from <folder>': 'your ca.pem, HOST.pem and HOST.key (default: an own authority)',
-  '--transit-key <url>': 'https://HOST:PORT/MOUNT/KEY of the transit seal',
-  '--transit-token-file <file>': 'a token that may encrypt and decrypt with that key',
-  '--transit-ca <file>': "that server's authority",
+  '--compose': 'run one node as a Compose service that initialises and unseals itself',
+  '--server <kind>': { help: 'server to configure (default: openbao)', choices: ['openbao', 'vault'] },
+  '--seal <kind>': {
+    help: 'seal type (default: static for OpenBao, shamir for Vault)',
+    choices: ['static', 'shamir', 'transit'],
+  },
+  '--tls-from <folder>': 'folder with your ca.pem, HOST.pem and HOST.key (default: generate a CA)',
+  '--transit-key <url>': 'transit seal key, as https://HOST:PORT/MOUNT/KEY',
+  '--transit-token-file <file>': 'file with a token that can encrypt and decrypt with the transit key',
+  '--transit-ca <file>': 'CA certificate of the transit server',
   '--new-ca': "replace the CA and the nodes' keys; clients need the new ca.pem",
   '--new-seal-key': 'replace the key of the static seal; each node needs a restart',
   ...DIR,
-  '-y, --yes': 'replace files without asking',
+  '-y, --yes': 'replace files without prompting',
 } as const
 export type ConfigFlags = Flags<typeof CONFIG_OPTIONS>
 
 export const CHECK_OPTIONS = {
-  '--server <kind>': { help: 'whose files they are', choices: ['openbao', 'vault'] },
+  '--server <kind>': { help: 'server that the files are written for', choices: ['openbao', 'vault'] },
   ...DIR,
 } as const
 export type CheckFlags = Flags<typeof CHECK_OPTIONS>
@@ -58,27 +64,30 @@ export const LOCAL_OPTIONS = { ...NODE, ...DIR } as const
 export type LocalFlags = Flags<typeof LOCAL_OPTIONS>
 
 export const RENEW_OPTIONS = {
-  '--deploy <command>': 'brings $PLENUM_NODE_FOLDER/node.pem to $PLENUM_NODE_HOST',
-  '--force': 'also replace certificates that are not due',
-  '--only <part>': { help: 'leave the other part as it is', choices: ['certificates', 'credentials'] },
-  '--wait <duration>': { help: 'for a node to serve its certificate (default: 1m)', parse: parseDuration },
+  '--deploy <command>': 'command that copies $PLENUM_NODE_FOLDER/node.pem to $PLENUM_NODE_HOST',
+  '--force': 'renew certificates even if they are not due',
+  '--only <part>': { help: 'renew only certificates or only credentials', choices: ['certificates', 'credentials'] },
+  '--wait <duration>': {
+    help: 'how long to wait for a node to serve its certificate (default: 1m)',
+    parse: parseDuration,
+  },
   ...DIR,
   ...scheduleOptions(),
 } as const
 export type RenewFlags = Flags<typeof RENEW_OPTIONS>
 
-/** What the commands that talk to running nodes have in common. */
+/** The flags shared by the commands that talk to running nodes. */
 export type NodesFlags = Flags<typeof KEYS & typeof ANY_DIR & typeof WAIT>
 export type KeyFlags = Flags<typeof SHARES & typeof IDENTITY>
 
 export const INIT_OPTIONS = {
   '--holder <key>': {
-    help: 'gets one share: age1…, or the file of a public age or PGP key',
+    help: "public key of one share's holder: age1…, or an age or PGP key file",
     repeat: true,
     required: true,
   },
-  '--threshold <number>': { help: 'how many shares are needed (default: more than half)', parse: parseCount },
-  '--root-holder <key>': 'gets the root token (default: the first holder)',
+  '--threshold <number>': { help: 'number of key shares required (default: more than half)', parse: parseCount },
+  '--root-holder <key>': 'public key to encrypt the root token for (default: the first holder)',
   ...KEYS,
   ...ANY_DIR,
   ...WAIT,
@@ -91,10 +100,10 @@ export type UnsealFlags = Flags<typeof UNSEAL_OPTIONS>
 export const HARDEN_OPTIONS = {
   ...IDENTITY,
   ...ADMINISTRATOR,
-  '--rate-limit <number>': { help: 'requests a second from one address (default: 5000)', parse: parseCount },
-  '--oidc-issuer <url>': 'people sign in at this OIDC provider (default: with passwords)',
-  '--oidc-client-id <id>': "the cluster's client at the provider",
-  '--oidc-secret-file <file>': "that client's secret; - is standard input",
+  '--rate-limit <number>': { help: 'maximum requests per second from one address (default: 5000)', parse: parseCount },
+  '--oidc-issuer <url>': 'OIDC provider that users log in with (default: password login)',
+  '--oidc-client-id <id>': "the cluster's client ID at the OIDC provider",
+  '--oidc-secret-file <file>': 'file with the OIDC client secret (- for stdin)',
   ...KEYS,
   ...ANY_DIR,
   ...YES,
@@ -103,12 +112,12 @@ export type HardenFlags = Flags<typeof HARDEN_OPTIONS>
 
 export const STATUS_OPTIONS = {
   ...ANY_DIR,
-  '--wait <duration>': { help: 'how long to wait until nothing is broken (default: not at all)', parse: parseDuration },
+  '--wait <duration>': { help: 'how long to wait for errors to clear (default: do not wait)', parse: parseDuration },
 } as const
 export type StatusFlags = Flags<typeof STATUS_OPTIONS>
 
 export const ROOT_TOKEN_OPTIONS = {
-  '--generate': 'make a new one from shares',
+  '--generate': 'generate a new root token from key shares',
   ...SHARES,
   ...IDENTITY,
   ...KEYS,

@@ -1,8 +1,8 @@
 /**
- * Hands a cluster over from its root token to an administrator.
+ * Transfers control of a cluster from its root token to an administrator.
  *
- * Invariant: the root token ends only after the administrator has signed in, and Vault has confirmed that this session
- * may write policies, enable sign-ins and ask for a new root token.
+ * Invariant: the root token is revoked only after the administrator has logged in, and Vault has confirmed that the
+ * session can write policies, enable auth methods and generate a new root token.
  */
 import { ADMINISTRATORS, hasDenial, personPolicy, SESSION } from '../../../hub/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -37,9 +37,12 @@ const POWERS = [
 ]
 
 export interface AdministratorOptions {
-  /** Default: `admin`. */
+  /** The administrator's login name. Default: `admin`. */
   readonly admin?: string | undefined
-  /** Called only if it is needed. `isNew`: it may be set, so a typing error would be costly. */
+  /**
+   * Returns the administrator's password. Called only when needed. `isNew` means that the password may be set rather
+   * than checked, so it should be confirmed against typos.
+   */
   readonly password: (isNew: boolean) => Promise<Sensitive<string>>
 }
 
@@ -50,8 +53,9 @@ export function administrator(name: string = DEFAULT_ADMIN): UserPlace {
 }
 
 /**
- * An administrator who exists is changed only with a root token: that is the way back from a lost password. One who was
- * revoked or removed comes back only by name, never as the default.
+ * Returns the steps that set up the administrator. An existing administrator is changed only with a root token, which
+ * is how a lost password is reset. A revoked or removed administrator is restored only if specified by name, never by
+ * default.
  */
 export async function administratorSteps(
   at: Hardening,
@@ -69,13 +73,13 @@ export async function administratorSteps(
     const others = await readAdministrators({ ...at, hub: at.hub.hub })
     if (others === 'hidden' || others.length > 0) {
       if (root === undefined) return []
-      throw wrongCall(`this cluster has no administrator named ${name}`, 'name one with --admin')
+      throw wrongCall(`this cluster has no administrator named ${name}`, "pass the administrator's name with --admin")
     }
   }
   if (hasDenial(await readPolicy(client, own, signal))) {
     if (options.admin === undefined && root === undefined) return []
     throw new CommandError('revocation-in-force', `${name} is revoked`, {
-      hint: `name another administrator with --admin; ${liftHint(`person:${name}`)}`,
+      hint: `specify another administrator with --admin; ${liftHint(`person:${name}`)}`,
     })
   }
   if (held !== undefined && !isFormer && root === undefined) return []
@@ -84,7 +88,7 @@ export async function administratorSteps(
   const login = typeof tried === 'object' ? tried : undefined
   if (login === undefined) checkNewPassword(password)
   else await revokeToken(at, login.token)
-  // An administrator's token is also used by programs that do not renew it, so it gets its whole time at once.
+  // Issue the token with its maximum TTL, because it is also used by programs that do not renew it.
   const settings = {
     ...SESSION,
     token_ttl: SESSION.token_max_ttl,
@@ -92,7 +96,7 @@ export async function administratorSteps(
   }
   const replaces = held !== undefined && login === undefined
   return [
-    step(!hasMount, `enable sign-in for administrators at auth/${mount}`, () =>
+    step(!hasMount, `enable login for administrators at auth/${mount}`, () =>
       enableAuth(client, mount, { type: 'userpass', description: 'administrators' }, signal),
     ),
     step(
@@ -103,7 +107,7 @@ export async function administratorSteps(
     step(
       login?.policies.includes(POLICY) !== true,
       replaces
-        ? `make ${name} an administrator with a new password, and end their sessions`
+        ? `make ${name} an administrator with a new password, and revoke their sessions`
         : `make ${name} an administrator`,
       async () => {
         await writeUser(client, user, sensitive({ ...settings, password: password.reveal() }), signal)
@@ -113,7 +117,7 @@ export async function administratorSteps(
     ...(root === undefined
       ? []
       : [
-          step(true, `sign in as ${name}, then end the root token and the tokens that it made`, () =>
+          step(true, `log in as ${name}, then revoke the root token and its child tokens`, () =>
             handOver(at, root, user, password),
           ),
         ]),
@@ -127,16 +131,18 @@ async function handOver(
   password: Sensitive<string>,
 ): Promise<void> {
   const { token } = await startPasswordSession(at, user, password)
-  const rights = await withClient(openClient(at.endpoint, staticToken(token)), (client) =>
+  const capabilities = await withClient(openClient(at.endpoint, staticToken(token)), (client) =>
     capabilitiesSelf(client, POWERS, at.signal),
   )
-  const lacking = POWERS.find((path) => ['update', 'sudo'].some((right) => rights.get(path)?.includes(right) !== true))
+  const lacking = POWERS.find((path) =>
+    ['update', 'sudo'].some((capability) => capabilities.get(path)?.includes(capability) !== true),
+  )
   if (lacking !== undefined)
     throw new CommandError(
       'cluster-not-hardened',
-      `${user.name} lacks update or sudo on ${lacking}, so the root token stays`,
+      `${user.name} lacks the update or sudo capability on ${lacking}, so the root token was not revoked`,
       {
-        hint: `allow it in policy ${POLICY}, or delete that policy; then run this again`,
+        hint: `grant both capabilities in policy ${POLICY}, or delete that policy; then run this again`,
       },
     )
   await revokeToken(at, root)

@@ -1,4 +1,7 @@
-/** What `harden` makes for the hub. Each function reads what is there, and returns the steps for what is missing. */
+/**
+ * The steps with which `harden` sets up the hub. Each function reads the current state and returns steps for what is
+ * missing.
+ */
 import { accessOf, AUTH_MOUNT, hasDenial, peopleMount } from '../../../hub/index.ts'
 import { sameSettings } from '../../../core/plan/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -41,7 +44,10 @@ export interface OidcClient {
   readonly secret: Sensitive<string>
 }
 
-/** It stops a loop that has run wild, and no real work: behind a balancer all clients have one address. */
+/**
+ * High enough to stop only a runaway loop and not real traffic, even behind a load balancer where all clients share one
+ * address.
+ */
 const DEFAULT_RATE = 5000
 
 export function step(isNeeded: boolean, says: string, take: () => Promise<void>): AccessStep {
@@ -54,7 +60,10 @@ export function hasMethod({ methods }: Hardening, mount: string, type: string): 
   return method !== undefined
 }
 
-/** @throws {ProblemsError} if nothing would record the steps that follow */
+/**
+ * Returns the steps that enable missing audit devices.
+ * @throws {ProblemsError} if no audit device would record the later steps
+ */
 export async function auditSteps({ client, described, observer, signal }: Hardening): Promise<AccessStep[]> {
   const present = await listAuditDevices(client, signal)
   const missing = described?.server === 'vault' ? described.audit.filter(({ name }) => !present.includes(name)) : []
@@ -66,15 +75,19 @@ export async function auditSteps({ client, described, observer, signal }: Harden
   )
 }
 
-/** The ordinary plan, for no entry: mount, AppRole, policies and roles. It deletes nothing. */
+/** Runs the normal plan without entries, which covers the mount, AppRole, policies and roles. It deletes nothing. */
 export async function accessStep({ hub, client, observer, signal }: Hardening): Promise<AccessStep> {
   const how = { access: accessOf(hub.hub, hub.target), resolved: [], client, observer, signal }
   const plan = await compareWithVault(hub, { ...how, overwrite: false, partial: true })
   const obstacles = [...plan.blocked, ...plan.drifted].map(({ address }) => address)
   if (obstacles.length > 0)
-    throw new CommandError('cluster-not-hardened', `Plenum cannot make ${obstacles.join(', ')}; nothing was changed`, {
-      hint: '`plenum plan` says why; `plenum cluster root-token` prints a token for it',
-    })
+    throw new CommandError(
+      'cluster-not-hardened',
+      `Plenum cannot set up ${obstacles.join(', ')}; nothing was changed`,
+      {
+        hint: 'run `plenum plan` to see why; `plenum cluster root-token` prints a token that you can use for this',
+      },
+    )
   return {
     says: plan.changes.map(({ action, address }) => `${action} ${address.replace(':', ' ')}`),
     async take() {
@@ -82,7 +95,7 @@ export async function accessStep({ hub, client, observer, signal }: Hardening): 
       signal.throwIfAborted()
       if (failed === undefined) return
       throw new CommandError('cluster-not-hardened', `${failed.address}: ${failed.text}`, {
-        hint: 'run it again: it goes on where it stopped',
+        hint: 'run the command again to continue where it stopped',
       })
     },
   }
@@ -97,7 +110,7 @@ export function timerSteps(at: Hardening): Promise<AccessStep[]> {
       const isRight = text?.trim() === policy.trim() && role !== undefined && sameSettings(settings, role)
       return step(
         !isRight && !hasDenial(text),
-        `${text === undefined ? 'create' : 'replace'} policy and role ${name}, for a timer`,
+        `${text === undefined ? 'create' : 'replace'} policy and role ${name}, for a scheduled job`,
         async () => {
           await writePolicy(client, name, policy, signal)
           await writeRole(client, AUTH_MOUNT, name, settings, signal)
@@ -108,8 +121,8 @@ export function timerSteps(at: Hardening): Promise<AccessStep[]> {
 }
 
 /**
- * A secret ID cannot be guessed, and a lockout would let a retired one lock out its successor. A method that has roles of
- * others keeps its setting.
+ * Disables lockout on the AppRole method. Secret IDs cannot be guessed, and failed logins with a retired one would lock
+ * out its replacement. The setting is left alone if the method also has roles that are not Plenum's.
  */
 export async function lockoutStep(at: Hardening): Promise<AccessStep> {
   const { client, methods, signal } = at
@@ -117,21 +130,21 @@ export async function lockoutStep(at: Hardening): Promise<AccessStep> {
   const roles = isOn && hasMethod(at, AUTH_MOUNT, 'approle') ? await listRoles(client, AUTH_MOUNT, signal) : []
   return step(
     isOn && roles.every((name) => name.startsWith('plenum-')),
-    `turn off the lockout of auth/${AUTH_MOUNT}, so that logins with a retired secret ID cannot lock a role`,
+    `disable lockout on auth/${AUTH_MOUNT}, so that logins with a retired secret ID cannot lock a role`,
     () => disableLockout(client, AUTH_MOUNT, signal),
   )
 }
 
-/** A limit that is there stays, unless another is asked for. */
+/** Returns the step that sets the rate limit. An existing limit is changed only if `asked` specifies another. */
 export async function limitStep({ client, signal }: Hardening, asked: number | undefined): Promise<AccessStep> {
   const present = await readRateLimit(client, signal)
   const rate = asked ?? present?.rate ?? DEFAULT_RATE
-  return step(rate !== present?.rate, `limit each address to ${rate} requests a second`, () =>
+  return step(rate !== present?.rate, `limit each address to ${rate} requests per second`, () =>
     writeRateLimit(client, { name: present?.name ?? 'plenum', rate }, signal),
   )
 }
 
-/** The method alone: `plenum people add` says who may sign in. */
+/** Returns the steps that enable a login method for users. The users themselves are added with `plenum people add`. */
 export async function peopleSteps(at: Hardening, oidc: OidcClient | undefined): Promise<AccessStep[]> {
   const {
     hub: { hub },
@@ -152,12 +165,12 @@ export async function peopleSteps(at: Hardening, oidc: OidcClient | undefined): 
     oidc_client_secret: oidc.secret.reveal(),
   })
   return [
-    step(!isThere, 'enable sign-in by OIDC at auth/oidc', () =>
+    step(!isThere, 'enable OIDC login at auth/oidc', () =>
       enableAuth(client, 'oidc', { type: 'oidc', isListed: true }, signal),
     ),
     step(
       true,
-      `connect auth/oidc to ${oidc.issuer}${isSet ? ', in place of its whole present configuration' : ''}`,
+      `connect auth/oidc to ${oidc.issuer}${isSet ? ', replacing all of its current configuration' : ''}`,
       () => writeAuthConfig(client, 'oidc', config, signal),
     ),
   ]

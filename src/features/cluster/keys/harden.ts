@@ -1,9 +1,9 @@
 /**
- * Makes an initialised cluster ready for a hub, and ends its root token. It writes no secret's value and follows no
- * reference: `promote` or `apply` brings the values.
+ * Prepares an initialised cluster for a hub, and revokes its root token. It writes no secret values and resolves no
+ * references: `promote` or `apply` writes the values later.
  *
- * All steps are decided from what the cluster has, and the root token ends last. So the same call finishes a run that
- * was cut short at any point.
+ * Every step is derived from the cluster's current state, and the root token is revoked last. Running the same command
+ * again therefore finishes a run that was interrupted at any point.
  */
 import { probeNodes } from '../../../core/audit-log/writers.ts'
 import { accessOf } from '../../../hub/index.ts'
@@ -46,18 +46,18 @@ import { startPasswordSession } from '../../../core/runtime/new-session.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 export interface HardenOptions extends NodesOptions, AdministratorOptions, Pick<AccessOptions, 'approve'> {
-  /** They open the root token that `init` wrote. Default: the token that other commands would use. */
+  /** Private keys that decrypt the root token from `init`. Default: use the same token as other commands. */
   readonly identities?: Identities | undefined
-  /** Requests a second from one address. */
+  /** The maximum number of requests per second from one address. */
   readonly rateLimit?: number | undefined
-  /** Default: people sign in with passwords. */
+  /** The OIDC client for user logins. Default: users log in with passwords. */
   readonly oidc?: OidcClient | undefined
 }
 
 export interface Hardened extends AccessChanged {
   /** The roles that got new credentials. */
   readonly issued: readonly string[]
-  /** The administrator's session then takes its place on this machine. */
+  /** True if the root token was revoked. This machine then uses the administrator's session instead. */
   readonly rootEnded: boolean
 }
 
@@ -82,34 +82,34 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
     const last = await administratorSteps(at, root, options)
     const isIdle = [...forHub, ...last].every(({ says }) => says.length === 0)
     let issued = isIdle ? await setUpCluster(at) : []
-    const equipping = step(
+    const setUpStep = step(
       !isIdle,
-      "write the policies for people, missing credentials and Airflow's settings",
+      "write the user policies, any missing credentials, and Airflow's settings",
       async () => {
         issued = await setUpCluster(at)
       },
     )
-    const changed = await takeSteps({ ...at, hub: hub.hub }, [...forHub, equipping, ...last], options)
-    // From now on an access review can tell an idle standby from a missing log.
+    const changed = await takeSteps({ ...at, hub: hub.hub }, [...forHub, setUpStep, ...last], options)
+    // Probe each node, so that a later access review can distinguish an idle standby from a missing audit log.
     if (changed.outcome === 'changed') await probeNodes(hub, signal)
     for (const { message, hint, code } of rootProblems(otherRoots)) warn(observer, message, hint, code)
     return { ...changed, issued, rootEnded: isRoot && changed.outcome === 'changed' }
   })
 }
 
-/** Without shares there would be no way back to a root token. */
+/** Checks that the cluster can be hardened. It must have key shares, or no new root token could be generated later. */
 async function requireReady(cluster: FoundCluster): Promise<void> {
   if (cluster.endpoint.namespace !== undefined)
     throw wrongCall(
-      'harden works on a whole cluster, and not on a namespace',
-      'in a namespace, `plenum up` makes what the hub needs',
+      '`cluster harden` applies to a whole cluster and cannot be used in a namespace',
+      'in a namespace, run `plenum up` to create what the hub needs',
     )
   const nodes = await readNodeStates(cluster)
   if (nodes.every(({ seal }) => seal?.sealed !== false)) refuseAny(problemsOfNodes(nodes))
   refuseAny(recoveryProblems(nodes))
 }
 
-/** The first that is valid: the root token of `init`, the token at hand, a new session. */
+/** Returns the first valid login: the root token from `init`, the current token, or a new administrator session. */
 async function enter(
   cluster: FoundCluster,
   options: HardenOptions,

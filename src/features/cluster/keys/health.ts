@@ -1,4 +1,7 @@
-/** Decides what is wrong with a cluster, and what to do about it. An error is broken now; a warning will hurt later. Pure. */
+/**
+ * Finds a cluster's problems and their fixes. An error means that something is broken now, and a warning that it will
+ * cause trouble later. Pure.
+ */
 import { isInFuture } from '../../../core/backups/order.ts'
 import type { BackupStatus } from '../../../core/backups/status.ts'
 import { UNFINISHED_RESTORE } from '../../../core/backups/unfinished-restore.ts'
@@ -8,7 +11,7 @@ import type { Problem } from '../../../base/findings/failure.ts'
 import type { HeldCredential } from '../../credentials/index.ts'
 import { type NodeState, problemsOfNodes } from './nodes.ts'
 
-/** What only a token sees. Undefined: it could not be read. */
+/** The cluster details that require a token. A field is undefined if it could not be read. */
 export interface Inside {
   readonly members?: readonly RaftMember[] | undefined
   readonly credentials?: readonly HeldCredential[] | undefined
@@ -18,7 +21,7 @@ export interface Inside {
 }
 
 export interface SeenNode extends NodeState {
-  /** Unix ms. */
+  /** When the node's certificate expires, in Unix ms. */
   readonly certificateEnds?: number | undefined
 }
 
@@ -43,21 +46,21 @@ export function judgeCluster(nodes: readonly SeenNode[], inside: Inside, now: nu
       ...ofCredentials(
         'ended',
         'no longer work',
-        'run `plenum login --admin`, then `plenum cluster renew`. A revoked role first needs `plenum revoke NAME --lift`',
+        'run `plenum login --admin`, then `plenum cluster renew`. If the role is revoked, first run `plenum revoke NAME --lift`',
       ),
       ...(audit?.length === 0 ? auditProblems(0) : []),
       ...(backup?.restoreUnfinished === true ? [UNFINISHED_RESTORE] : []),
       ...when(
         backup?.failed !== undefined,
         'cluster-backup',
-        `the proof of ${backup?.failed?.name} failed with ${backup?.failed?.code}`,
-        'run `plenum backup --prove`, and mend what it reports',
+        `the restore test of ${backup?.failed?.name} failed with ${backup?.failed?.code}`,
+        'run `plenum backup --prove`, and fix what it reports',
       ),
     ],
     warnings: [
       ...nodes.flatMap((node) => certificateProblems(node, now)),
       ...recoveryProblems(nodes),
-      ...ofCredentials('ending', 'end soon', 'run `plenum cluster renew`'),
+      ...ofCredentials('ending', 'expire soon', 'run `plenum cluster renew`'),
       ...(audit?.length === 1 ? auditProblems(1) : []),
       ...rootProblems(rootTokens),
       ...(backup === undefined ? [] : backupProblems(backup, now)),
@@ -71,8 +74,8 @@ export function auditProblems(devices: number): Problem[] {
     'cluster-audit-devices',
     devices === 0
       ? 'the cluster has no audit device'
-      : 'the cluster has one audit device, and answers nothing while that fails',
-    'OpenBao: give all nodes the same two audit blocks, and restart them. HashiCorp Vault: `vault audit enable`',
+      : 'the cluster has only one audit device, so it will reject all requests if that device fails',
+    'on OpenBao, add the same two audit blocks to every node and restart them; on HashiCorp Vault, run `vault audit enable`',
   )
 }
 
@@ -81,7 +84,7 @@ export function rootProblems(count: number): Problem[] {
     count > 0,
     'cluster-root-alive',
     `${count === 1 ? 'a root token is' : `${count} root tokens are`} still valid`,
-    '`plenum cluster harden` ends the one that --identity opens, or the one in VAULT_TOKEN',
+    'run `plenum cluster harden` to revoke the root token that --identity decrypts, or the one in VAULT_TOKEN',
   )
 }
 
@@ -90,44 +93,45 @@ export function recoveryProblems(nodes: readonly NodeState[]): Problem[] {
   return when(
     open.length > 0 && open.every(({ seal }) => seal?.shares === 0),
     'cluster-no-recovery-keys',
-    'the cluster has no recovery keys, so a lost password would lock everybody out',
+    'the cluster has no recovery keys, so a lost password would lock everyone out',
     'run `plenum login --admin`, then `plenum cluster init --holder KEY`',
   )
 }
 
 export function memberProblems(nodes: readonly NodeState[], members: readonly RaftMember[]): Problem[] {
   const isMember = ({ address }: NodeState): boolean => members.some((member) => member.address === address)
-  // plenum.yaml may know the nodes by other names than their own, or a balancer alone.
+  // The addresses may not be comparable: plenum.yaml may list the nodes under other hostnames, or list only a load
+  // balancer.
   const isComparable = nodes.length > members.length && nodes.some(isMember)
   return [
     ...members.flatMap(({ name, isHealthy, isVoter, lag }) => [
       ...when(
         !isHealthy,
         'cluster-member',
-        `${name} does not keep up with the leader, and lacks ${lag} entries`,
-        'see whether it runs, has room on its disk and is reached at its cluster_addr',
+        `${name} is not keeping up with the leader and is ${lag} log entries behind`,
+        'check that the node is running, has free disk space and is reachable at its cluster_addr',
       ),
       ...when(
         isHealthy && !isVoter,
         'cluster-member',
-        `${name} does not vote yet`,
-        'a new node needs up to 20 seconds',
+        `${name} is not a voter yet`,
+        'wait: a new node takes up to 20 seconds to become a voter',
       ),
     ]),
     ...nodes.flatMap((node) =>
       when(
         isComparable && node.state === 'standby' && !isMember(node),
         'cluster-member',
-        `${node.address} is not on the leader's list, and may answer with old data`,
-        'a removed node joins anew when it starts with empty storage',
+        `${node.address} is not in the leader's member list, and may serve stale data`,
+        'to rejoin a removed node, start it with empty storage',
       ),
     ),
   ]
 }
 
 /**
- * The standbys that were behind the leader at one look, and have stored nothing by a later one. A node with a full disk
- * goes on answering, and the leader calls it healthy while it lacks few entries.
+ * Reports standbys that were behind the leader in `before` and have stored nothing since, according to `after`. A node
+ * with a full disk keeps responding, and the leader reports it as healthy while it is only a few entries behind.
  */
 export function stalledProblems(before: readonly NodeState[], after: readonly NodeState[]): Problem[] {
   const wanted = before.find(({ state }) => state === 'active')?.logIndex ?? 0
@@ -135,29 +139,32 @@ export function stalledProblems(before: readonly NodeState[], after: readonly No
     when(
       state === 'standby' && logIndex < wanted && logIndex === before[at]?.logIndex,
       'cluster-member',
-      `${address} is behind the leader, and stores no new entries`,
-      'see whether it has room on its disk; a node that has just come back can take a minute to catch up',
+      `${address} is behind the leader and is not storing new log entries`,
+      'check that the node has free disk space; a node that has just restarted can take a minute to catch up',
     ),
   )
 }
 
-/** The list of members needs a token, so meanwhile a standby counts as back only if it knows the leader. */
+/**
+ * Reports nodes that still use the old CA. The member list needs a token, which is not sent during a CA change, so a
+ * restarted standby counts as rejoined only once it knows the leader.
+ */
 function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
   if (!nodes.some(({ hasOldCa }) => hasOldCa === true)) return []
   return nodes.flatMap(({ address, state, leader, hasOldCa }) => [
     ...when(
       hasOldCa === true,
       'cluster-old-ca',
-      `${address} still has a certificate of the old CA`,
+      `${address} still has a certificate signed by the old CA`,
       state === 'active'
-        ? 'it is the leader: restart it last, with its new files. Until then `status` sends no token, and shows only the nodes'
-        : 'copy its folder to its machine and restart it, one node at a time',
+        ? 'this node is the leader, so restart it last, with its new files. Until then, `cluster status` sends no token and shows only the nodes'
+        : "copy the node's folder to its machine and restart it, one node at a time",
     ),
     ...when(
       state === 'standby' && leader === undefined,
       'cluster-member',
-      `${address} knows no leader`,
-      'wait until it does before you restart another node',
+      `${address} has not found a leader`,
+      'wait until it finds the leader before you restart another node',
     ),
   ])
 }
@@ -168,13 +175,13 @@ function certificateProblems({ address, certificateEnds = Infinity }: SeenNode, 
     ...when(
       address.startsWith('http:'),
       'cluster-node-certificate',
-      `${address} speaks no TLS`,
-      'give its listener a certificate',
+      `${address} does not use TLS`,
+      "configure a certificate for the node's listener",
     ),
     ...when(
       days >= 0 && days < 30,
       'cluster-node-certificate',
-      `the certificate of ${address} ends in ${days} days`,
+      `the certificate of ${address} expires in ${days} days`,
       'run `plenum cluster renew`',
     ),
   ]
@@ -182,25 +189,30 @@ function certificateProblems({ address, certificateEnds = Infinity }: SeenNode, 
 
 function backupProblems({ last, lastLost, proven, provenLost }: BackupStatus, now: number): Problem[] {
   const prove = 'run `plenum backup --prove`'
-  if (last === undefined) return when(true, 'cluster-backup', 'there is no backup', prove)
+  if (last === undefined) return when(true, 'cluster-backup', 'no backup has been recorded', prove)
   const age = ({ takenAt }: typeof last): number => Math.floor((now - takenAt) / DAY)
   const misdated = [last, proven].flatMap((one) => (one !== undefined && isInFuture(one, now) ? one.name : []))
-  const doubts = [
+  const issues = [
     lastLost,
     provenLost,
     ...misdated.map((name) => `${name} is dated in the future, so its age is unknown`),
   ]
   return [
-    ...[...new Set(doubts)].flatMap((doubt) => when(doubt !== undefined, 'cluster-backup', doubt ?? '', prove)),
+    ...[...new Set(issues)].flatMap((issue) => when(issue !== undefined, 'cluster-backup', issue ?? '', prove)),
     ...when(
       age(last) >= 2,
       'cluster-backup',
       `the last backup is ${age(last)} days old`,
-      'see why its timer does not run',
+      'check why the scheduled backup is not running',
     ),
     ...(proven === undefined
-      ? when(true, 'cluster-backup', 'the backups are unproven', prove)
-      : when(age(proven) >= 8, 'cluster-backup', `the last proven backup is ${age(proven)} days old`, prove)),
+      ? when(true, 'cluster-backup', 'no backup has passed a restore test', prove)
+      : when(
+          age(proven) >= 8,
+          'cluster-backup',
+          `the last backup that passed a restore test is ${age(proven)} days old`,
+          prove,
+        )),
   ]
 }
 

@@ -1,8 +1,8 @@
 /**
- * Initialises a cluster once, and hands its keys out encrypted.
+ * Initialises a cluster and distributes its keys, encrypted.
  *
- * A cluster tells its keys only once. So all that can be refused is refused before it is asked, the request cannot be
- * interrupted, and the keys are handed out before anything else can fail.
+ * A cluster returns its keys only once. So all input is validated before the request is sent, the request cannot be
+ * interrupted, and the keys are distributed before anything else can fail.
  */
 import { encryptFor, readRecipients, type Recipient } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -40,18 +40,21 @@ import { tokensFor } from '../../../core/runtime/connect.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 export interface InitOptions extends NodesOptions {
-  /** One share for each: `age1…`, or a file of public keys. Every key of one file opens that share. */
+  /**
+   * The holders, who get one share each. A holder is `age1…` or a file of public keys, any of which can decrypt the
+   * share.
+   */
   readonly holders: readonly string[]
-  /** Default: more than half of the holders. */
+  /** The number of shares required. Default: more than half of the holders. */
   readonly threshold?: number | undefined
-  /** Default: the first holder. */
+  /** The holder of the root token. Default: the first holder. */
   readonly rootHolder?: string | undefined
-  /** Called as soon as the keys exist. It has to show or keep every message that is `unwritten`. */
+  /** Called as soon as the keys exist. It must display or save the message of every `unwritten` file. */
   readonly handOut: (files: readonly KeyFile[]) => void
 }
 
 export interface Initialised extends KeySplit {
-  /** Recovery shares unseal nothing; they make a root token. */
+  /** Recovery shares cannot unseal a node. They can only generate a root token. */
   readonly kind: 'unseal' | 'recovery'
   readonly files: readonly KeyFile[]
   readonly nodes: readonly string[]
@@ -78,7 +81,7 @@ export async function initCluster(hub: OpenHub, options: InitOptions): Promise<I
   ])
   options.handOut(files)
 
-  // A session at these addresses is that of an earlier cluster.
+  // Any saved session for these addresses belongs to an earlier cluster.
   if (rootToken !== undefined) forgetSession(hub, cluster.endpoint)
   await putIntoService(cluster, () => Promise.resolve(keys))
   if (first.seal?.storageType === 'raft')
@@ -93,19 +96,22 @@ function splitOf({ holders: { length: shares }, threshold = Math.floor(shares / 
   if (shares > 0 && shares < 256 && threshold <= shares && threshold >= Math.min(2, shares))
     return { shares, threshold }
   throw wrongCall(
-    `a threshold of ${threshold} does not fit ${shares} holders`,
-    'it is at least 2, unless there is one holder, and at most their number',
+    `invalid threshold ${threshold} for ${shares} holders`,
+    'choose a threshold between 2 and the number of holders, or 1 for a single holder',
   )
 }
 
 async function readHolder(given: string): Promise<Recipient[]> {
   const recipients = await readRecipients(given)
-  // A trial, while a failure costs nothing.
+  // Test the public keys now, while a failure cannot lose any key shares.
   await encryptFor(recipients, Buffer.alloc(1))
   return recipients
 }
 
-/** Every node has to answer: a silent one may hold the cluster already, and there would be two. */
+/**
+ * Returns the node to initialise. Every node must respond, because an unreachable node may already be initialised,
+ * which would result in two clusters.
+ */
 async function findFirst(cluster: FoundCluster): Promise<NodeState> {
   const hasShares = ({ seal }: NodeState): boolean => seal?.initialized === true && seal.shares > 0
   const nodes = await watchNodes(
@@ -117,8 +123,8 @@ async function findFirst(cluster: FoundCluster): Promise<NodeState> {
   )
   const done = nodes.find(hasShares)
   if (done !== undefined)
-    throw new CommandError('cluster-initialised', `${done.address} is initialised already; nothing was changed`, {
-      hint: '`plenum cluster unseal` finishes an init that was cut short, and `plenum cluster status` says what is left',
+    throw new CommandError('cluster-initialised', `${done.address} is already initialised; nothing was changed`, {
+      hint: 'run `plenum cluster unseal` to finish an interrupted init, or `plenum cluster status` to see what remains to be done',
     })
   refuseAny(problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
   return nodes.reduce((first, node) => (node.seal?.initialized === true ? node : first))
@@ -141,18 +147,18 @@ async function makeKeys(cluster: FoundCluster, { address, seal }: NodeState, spl
   } catch (cause) {
     if (cause instanceof VaultError && cause.errors.join().includes('no space left'))
       throw new CommandError('cluster-keys-lost', `${address} could not store the keys: ${cause.message}`, {
-        hint: 'make room on its disk, and run it again while the node still runs: it then says what is left',
+        hint: 'free up disk space on the node, then run this command again while the node is still running to see the remaining steps',
         cause,
       })
     if (!isLostAnswer(cause)) throw cause
-    throw new CommandError('cluster-keys-lost', `the keys did not arrive: ${cause.message}`, {
-      hint: 'run it again. If it then says "initialised already", nobody has the keys: make a new cluster, and promote to it what this one holds, if anything',
+    throw new CommandError('cluster-keys-lost', `the response with the keys was lost: ${cause.message}`, {
+      hint: 'run this command again. If it reports "already initialised", the keys are lost: create a new cluster, and promote any data from this one to it',
       cause,
     })
   }
 }
 
-/** Until the others vote, the cluster does not survive the loss of its first node. */
+/** Waits until every node is a voter. Until then, the cluster cannot survive the loss of its first node. */
 export async function awaitVoters(cluster: FoundCluster, tokens: TokenProvider): Promise<void> {
   const wanted = cluster.addresses.length
   const voters = await withClient(openClient(cluster.endpoint, tokens), (client) =>
@@ -163,7 +169,11 @@ export async function awaitVoters(cluster: FoundCluster, tokens: TokenProvider):
     ),
   )
   if (voters >= wanted) return
-  throw new CommandError('cluster-member', `the cluster is initialised, but only ${voters} of ${wanted} nodes vote`, {
-    hint: 'the nodes must reach each other at their cluster_addr; `plenum cluster status` shows which one does not vote',
-  })
+  throw new CommandError(
+    'cluster-member',
+    `the cluster is initialised, but only ${voters} of ${wanted} nodes are voters`,
+    {
+      hint: 'check that the nodes can reach each other at their cluster_addr; `plenum cluster status` shows which node is not a voter',
+    },
+  )
 }

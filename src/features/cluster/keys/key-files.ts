@@ -1,9 +1,12 @@
 /**
- * The folder of a cluster's keys: `share-1.age`, `share-2.pgp`, …, `root-token.age`. Each is an armoured message for its
- * holder, with one line of text in it.
+ * Manages a cluster's key folder: `share-1.age`, `share-2.pgp`, …, `root-token.age`. Each file is an armoured message,
+ * encrypted for its holder, that contains one line of text.
  *
- * Invariants: nothing is written in clear. No file is overwritten, because old backups need old shares. What cannot be
- * written goes back to the caller, still encrypted: a cluster tells its keys only once.
+ * Invariants:
+ * - Nothing is written in plaintext.
+ * - No file is overwritten, because old backups need the old shares.
+ * - A key that cannot be written is returned to the caller, still encrypted, because a cluster returns its keys only
+ *   once.
  */
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,20 +18,20 @@ import { shown } from '../../../core/runtime/open-hub.ts'
 
 export interface KeyFile {
   readonly file: string
-  /** The public keys, or their fingerprints, of which each opens it. */
+  /** The public keys (or their fingerprints) that the file is encrypted for. Any one of them can decrypt it. */
   readonly holder: readonly string[]
-  /** Only if the file could not be written. `message` is encrypted, and the only copy there is. */
+  /** Set only if the file could not be written. `message` is the only copy of the encrypted key. */
   readonly unwritten?: { readonly why: string; readonly message: string }
 }
 
 type Kind = 'share' | 'root-token'
 
-/** Finds out, before any key is made, whether the folder can take them. */
+/** Checks that the folder is writable and contains no older keys, before any key is generated. */
 export function prepareKeyFolder(folder: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   if (filesOf(folder, 'share').length + filesOf(folder, 'root-token').length > 0)
-    throw new CommandError('cluster-keys-present', `${shown(folder)} holds the keys of an earlier cluster`, {
-      hint: 'keep them for its backups, and name another folder with --keys',
+    throw new CommandError('cluster-keys-present', `${shown(folder)} contains the keys of an earlier cluster`, {
+      hint: "keep those keys for that cluster's backups, and choose another folder with --keys",
     })
   const isEmpty = readdirSync(folder).length === 0
   const trial = join(folder, `.trial-${process.pid}`)
@@ -60,7 +63,7 @@ export async function writeKeyFile(
   }
 }
 
-/** What these identities open. @throws {CommandError} if that is nothing */
+/** Returns the keys that `identities` can decrypt. @throws {CommandError} if there are none */
 export async function openKeyFiles(
   folder: string,
   kind: Kind,
@@ -73,9 +76,13 @@ export async function openKeyFiles(
   }
   const [first, ...others] = opened
   if (first !== undefined) return [first, ...others]
-  throw new CommandError('cluster-keys-closed', `no ${kind} file in ${shown(folder)} opens with the given keys`, {
-    hint: "--identity names the holder's private key, and --keys the folder that `plenum cluster init` wrote",
-  })
+  throw new CommandError(
+    'cluster-keys-closed',
+    `no ${kind} file in ${shown(folder)} can be decrypted with the specified keys`,
+    {
+      hint: "pass the holder's private key with --identity, and the folder that `plenum cluster init` wrote with --keys",
+    },
+  )
 }
 
 function filesOf(folder: string, kind: Kind): string[] {

@@ -1,4 +1,4 @@
-/** Finds the nodes of an environment's cluster, and asks each of them how it is. None of this needs a token. */
+/** Finds the nodes of an environment's cluster and reads the state of each. No token is needed. */
 import { join } from 'node:path'
 import {
   noToken,
@@ -24,7 +24,9 @@ import { waitUntil } from '../../../base/system/wait-until.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 export interface NodesOptions extends OperationOptions {
-  /** The folder that `plenum cluster config` wrote. Default: `cluster/<environment>` of the hub, if it is there. */
+  /**
+   * The folder that `plenum cluster config` wrote. Default: `cluster/<environment>` in the hub's folder, if it exists.
+   */
   readonly dir?: string | undefined
   /** The folder of the encrypted shares. Default: `keys` in the cluster's folder. */
   readonly keys?: string | undefined
@@ -36,7 +38,7 @@ export interface FoundCluster extends OperationOptions {
   readonly hub: OpenHub
   readonly endpoint: Endpoint
   readonly addresses: readonly string[]
-  /** False if the addresses may be a balancer's, or those of some nodes only. */
+  /** False if the addresses may be a load balancer's, or may cover only some of the nodes. */
   readonly hasAllNodes: boolean
   /** Undefined for a cluster that Plenum did not configure. */
   readonly described: ClusterFolder | undefined
@@ -48,24 +50,27 @@ export interface NodeState {
   readonly address: string
   readonly state: 'active' | 'standby' | 'sealed' | 'uninitialised' | 'unreachable'
   readonly seal?: SealStatus | undefined
-  /** The address of the active node, as this one knows it. */
+  /** The address of the active node, as reported by this node. */
   readonly leader?: string | undefined
-  /** The last entry of the raft log that it has stored. */
+  /** The index of the last raft log entry that this node has stored. */
   readonly logIndex?: number | undefined
-  /** Its certificate is from a CA that has been replaced. Only `status` looks for that. */
+  /** True if the node's certificate is signed by a CA that has been replaced. Only `status` checks this. */
   readonly hasOldCa?: boolean | undefined
   readonly error?: VaultError
 }
 
-/** A frozen node accepts a connection and never answers. */
+/** Needed because a frozen node accepts connections but never responds. */
 export const NODE_TIMEOUT_MS = 10_000
 
-/** plenum.yaml may name only a balancer, so the nodes of the folder count where it describes this very cluster. */
+/**
+ * Finds the cluster's nodes. plenum.yaml may list only a load balancer, so the nodes in the cluster's folder are used
+ * if the folder describes the same cluster.
+ */
 export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   if (hub.target.kind === 'embedded')
     throw wrongCall(
-      `environment ${hub.environment} has the embedded server, and no cluster`,
-      "choose the cluster's environment with -e",
+      `environment ${hub.environment} uses the embedded server, not a cluster`,
+      "select the cluster's environment with -e",
     )
   const endpoint = await endpointOf(hub)
   const declared = [endpoint.address, ...(endpoint.connection.otherAddresses ?? [])]
@@ -75,25 +80,31 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
   const described = folder && describesCluster(folder, declared) ? folder : undefined
   if (options.dir !== undefined && described === undefined)
     throw wrongCall(
-      `${shown(clusterPath(where))} describes other nodes than ${endpoint.address}`,
-      `that address is from ${endpoint.source}; choose the folder's environment with -e, or leave --dir out`,
+      `${shown(clusterPath(where))} does not describe the cluster at ${endpoint.address}`,
+      `that address comes from ${endpoint.source}; select the folder's environment with -e, or omit --dir`,
     )
   const addresses = described === undefined ? declared : own
   const { keys = join(clusterPath(where), 'keys'), waitMs = 120_000, observer, signal } = options
   return { hub, endpoint, addresses, hasAllNodes: described !== undefined, described, keys, waitMs, observer, signal }
 }
 
-/** For work with shares, a root token or a password: a VAULT_ADDR left in the shell must not lead them elsewhere. */
+/**
+ * Like `findCluster`, but rejects an undeclared address, so that a leftover VAULT_ADDR cannot send key shares, a root
+ * token or a password to another server.
+ */
 export async function findOwnCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   const cluster = await findCluster(hub, options)
   if (isDeclared(hub, cluster.endpoint)) return cluster
   throw wrongCall(
     `VAULT_ADDR is not an address of environment ${hub.environment}`,
-    'nothing was sent there; unset VAULT_ADDR, or name that address in plenum.yaml',
+    'nothing was sent to that address; unset VAULT_ADDR, or add the address to plenum.yaml',
   )
 }
 
-/** A client of this node alone, which repeats nothing. Seals and members belong to no namespace. */
+/**
+ * Opens a client for a single node, without failover or retries. It uses no namespace, because seal and membership
+ * endpoints are not namespaced.
+ */
 export function openNode(
   { endpoint }: Pick<FoundCluster, 'endpoint'>,
   address: string,
@@ -131,29 +142,36 @@ async function lookAt(client: VaultClient, signal: AbortSignal): Promise<NodeSta
   }
 }
 
-/** Like `waitUntil`, and says once what it waits for when that takes long. */
+/** Like `waitUntil`, but warns once about unreachable nodes if the wait takes long. */
 export function watchNodes(
   cluster: FoundCluster,
-  look: () => Promise<NodeState[]>,
+  readStates: () => Promise<NodeState[]>,
   isDone: (seen: readonly NodeState[]) => boolean,
 ): Promise<NodeState[]> {
-  let tellAt = Date.now() + NODE_TIMEOUT_MS
-  return waitUntil(cluster, look, (seen) => {
+  let warnAt = Date.now() + NODE_TIMEOUT_MS
+  return waitUntil(cluster, readStates, (seen) => {
     if (isDone(seen)) return true
     const silent = seen.filter(({ state }) => state === 'unreachable').map(({ address }) => address)
-    if (silent.length === 0 || Date.now() < tellAt) return false
-    tellAt = Infinity
-    warn(cluster.observer, `waiting up to ${cluster.waitMs / 1000} s for ${silent.join(' and ')}`, 'Ctrl-C is safe')
+    if (silent.length === 0 || Date.now() < warnAt) return false
+    warnAt = Infinity
+    warn(
+      cluster.observer,
+      `waiting up to ${cluster.waitMs / 1000} s for ${silent.join(' and ')}`,
+      'it is safe to press Ctrl-C',
+    )
     return false
   })
 }
 
-/** No waiting mends a certificate. */
+/** Checks whether the node failed with a TLS error, which waiting cannot fix. */
 export function hasBadCertificate({ error }: NodeState): boolean {
   return error?.code === 'vault-tls'
 }
 
-/** What is left when a node dies, or its disk fills, in the middle of its init. The server never recovers from it. */
+/**
+ * Checks whether the node crashed or ran out of disk space during initialisation. The server never recovers from this
+ * state.
+ */
 export function isHalfInitialised({ error }: NodeState): boolean {
   return error?.errors.join().includes('initialized but no seal configuration') === true
 }
@@ -162,7 +180,7 @@ export function refuseAny(problems: readonly Problem[]): void {
   if (problems.length > 0) throw new ProblemsError(problems)
 }
 
-/** What keeps these nodes from serving. Pure. */
+/** Returns the problems that prevent these nodes from serving. Pure. */
 export function problemsOfNodes(nodes: readonly NodeState[]): Problem[] {
   const count = (state: NodeState['state']): number => nodes.filter((node) => node.state === state).length
   const isNew = nodes.every(({ seal }) => seal?.initialized !== true)
@@ -170,15 +188,20 @@ export function problemsOfNodes(nodes: readonly NodeState[]): Problem[] {
   const leaders = new Set(nodes.filter(({ state }) => state === 'active').map(({ leader }) => leader))
   if (leaders.size > 1) {
     const hint =
-      'if this lasts, they are separate clusters: stop those that lack your data, and let them join with empty storage'
-    problems.push({ code: 'cluster-leader', message: `${[...leaders].join(' and ')} each lead`, hint })
+      'if this persists, they are separate clusters: stop the nodes that do not have your data, and rejoin them with empty storage'
+    problems.push({
+      code: 'cluster-leader',
+      message: `${[...leaders].join(' and ')} each claim to be the leader`,
+      hint,
+    })
   }
   const hasUnseenLeader = nodes.some(
     ({ leader }) => leader !== undefined && nodes.every((node) => node.address !== leader || hasBadCertificate(node)),
   )
   if (leaders.size === 0 && count('standby') > 0 && !hasUnseenLeader) {
-    const hint = 'more than half of the nodes must run and be unsealed; an election takes up to 16 seconds'
-    problems.push({ code: 'cluster-leader', message: 'no node leads, so nobody can write or log in', hint })
+    const hint =
+      'make sure that more than half of the nodes are running and unsealed; an election takes up to 16 seconds'
+    problems.push({ code: 'cluster-leader', message: 'the cluster has no leader, so writes and logins fail', hint })
   }
   return problems
 }
@@ -187,26 +210,26 @@ function problemOf(node: NodeState, isNew: boolean): Problem | undefined {
   const { address, state, seal, error } = node
   if (error !== undefined && hasBadCertificate(node)) {
     const hint =
-      "the certificate must be valid and name this host; `plenum cluster renew` replaces those of Plenum's CA. After `cluster config --new-ca`, restart the node with its new files instead"
+      "the certificate must be valid for this host; run `plenum cluster renew` to replace certificates from Plenum's CA. After `cluster config --new-ca`, restart the node with its new files instead"
     return { code: 'cluster-node-certificate', message: error.message, hint }
   }
   if (isHalfInitialised(node))
     return {
       code: 'cluster-keys-lost',
-      message: `${address} is half initialised`,
-      hint: 'if its init has failed: stop it, see that its disk has room, start it with a new, empty data folder, and run `plenum cluster init`',
+      message: `${address} is only partly initialised`,
+      hint: 'if initialisation failed, stop the node, make sure it has free disk space, start it with a new, empty data folder, and run `plenum cluster init`',
     }
   if (error?.status !== undefined)
     return {
       code: 'cluster-node-unreachable',
       message: `${address}: ${error.message}`,
-      hint: "see the node's log and the room on its disk",
+      hint: "check the node's log and free disk space",
     }
   if (error !== undefined)
     return {
       code: 'cluster-node-unreachable',
       message: error.message,
-      hint: 'start the node; if it ends again, see its log and the room on its disk',
+      hint: 'start the node; if it exits again, check its log and free disk space',
     }
   if (state === 'uninitialised' && isNew)
     return {
@@ -217,19 +240,19 @@ function problemOf(node: NodeState, isNew: boolean): Problem | undefined {
   if (state === 'uninitialised')
     return {
       code: 'cluster-member',
-      message: `${address} has not joined`,
-      hint: "`plenum cluster unseal` joins it; if that fails, the node's log says why",
+      message: `${address} has not joined the cluster`,
+      hint: "run `plenum cluster unseal` to join it; if that fails, check the node's log",
     }
   if (state !== 'sealed' || seal === undefined) return undefined
   if (seal.type !== 'shamir')
     return {
       code: 'cluster-sealed',
-      message: `${address} has not unsealed itself`,
-      hint: `no share helps: its log says what its ${seal.type} seal lacks`,
+      message: `${address} has not auto-unsealed`,
+      hint: `check the node's log for problems with its ${seal.type} seal; key shares cannot unseal it`,
     }
   return {
     code: 'cluster-sealed',
-    message: `${address} is sealed, and has ${seal.progress} of ${seal.threshold} shares`,
-    hint: 'holders give theirs with `plenum cluster unseal`; the node keeps those that it has',
+    message: `${address} is sealed and has received ${seal.progress} of ${seal.threshold} key shares`,
+    hint: 'ask the key holders to run `plenum cluster unseal`; the node remembers the shares it has already received',
   }
 }

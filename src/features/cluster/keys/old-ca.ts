@@ -1,7 +1,8 @@
 /**
- * Finds the nodes that still serve a certificate of a CA that `cluster config` has replaced.
+ * Finds the nodes that still serve a certificate signed by a CA that `cluster config` has replaced.
  *
- * Invariant: the old CA may be a thief's. It is trusted only to read a node's state, without token or client certificate.
+ * Invariant: the old CA may be compromised, so it is trusted only for reading a node's state, without a token or client
+ * certificate.
  */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
@@ -10,7 +11,10 @@ import { readIfThere } from '../../../core/cluster/folder.ts'
 import { hasSameCa } from '../node-certificates.ts'
 import { type FoundCluster, hasBadCertificate, type NodeState, readNodeStates } from './nodes.ts'
 
-/** Like `readNodeStates`, and asks a node whose certificate is refused again, trusting `ca.pem.before`. */
+/**
+ * Like `readNodeStates`, but if a node's certificate is rejected, retries that node with `ca.pem.before` as the trusted
+ * CA.
+ */
 export async function readStatesWithOldCa(cluster: FoundCluster): Promise<NodeState[]> {
   const { described, endpoint, signal } = cluster
   const states = await readNodeStates(cluster)
@@ -26,7 +30,10 @@ export async function readStatesWithOldCa(cluster: FoundCluster): Promise<NodeSt
   )
 }
 
-/** For a client that trusts both CAs, and so refuses neither: compares with the certificate in the node's folder. */
+/**
+ * Checks whether a node serves a certificate from the old CA, by comparing it with the certificate in the node's
+ * folder. Needed when the client trusts both CAs and so rejects neither.
+ */
 export function isOfOldCa({ described }: FoundCluster, address: string, served: PeerCertificate): boolean {
   const node = described?.nodes.find((one) => one.address === address)
   if (described?.tls !== 'own' || node === undefined) return false

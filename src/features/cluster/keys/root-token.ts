@@ -1,4 +1,7 @@
-/** The two ways to a root token: the file that `init` wrote, and a quorum of shares once that token has ended. */
+/**
+ * Gets a root token, either from the file that `init` wrote or, once that token is revoked, from a quorum of key
+ * shares.
+ */
 import { unlessDenied } from '../../../core/apply/index.ts'
 import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -36,8 +39,8 @@ export async function firstRootToken(
   const cluster = await findOwnCluster(hub, options)
   const [token] = await openKeyFiles(cluster.keys, 'root-token', options.identities)
   if ((await lookUp(cluster, staticToken(token))) !== undefined) return token
-  throw new CommandError('cluster-root-refused', 'the first root token has ended', {
-    hint: '`plenum login --admin` signs the administrator in; --generate makes a new root token from shares',
+  throw new CommandError('cluster-root-refused', 'the initial root token is no longer valid', {
+    hint: 'run `plenum login --admin` to log in as the administrator, or pass --generate to create a new root token from key shares',
   })
 }
 
@@ -50,10 +53,10 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
   const { threshold } = node.seal
   const given = await sharesFrom(cluster, options)(threshold)
   const shares = [...new Map(given.map((share) => [share.reveal(), share])).values()]
-  // Shares alone may do, so an expired login must not stop this.
-  const atHand = tokensAtHand(cluster)
-  const isExpired = loginSource(hub, cluster.endpoint) === 'session' && (await lookUp(cluster, atHand)) === undefined
-  const tokens = isExpired ? noToken : atHand
+  // Key shares may be enough without a token, so an expired session must not cause a failure.
+  const current = tokensAtHand(cluster)
+  const isExpired = loginSource(hub, cluster.endpoint) === 'session' && (await lookUp(cluster, current)) === undefined
+  const tokens = isExpired ? noToken : current
   for (const api of ['generate-root-token', 'generate-root'] as const) {
     try {
       const token = await withClient(openNode(cluster, node.address, tokens), (client) =>
@@ -66,18 +69,25 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
     }
     throw new CommandError(
       'unseal-shares',
-      `${threshold} different shares are needed, and ${shares.length} were given`,
+      `${threshold} different key shares are needed, but ${shares.length} were provided`,
       {
-        hint: 'give all of them in one call',
+        hint: 'provide all the shares in a single command',
       },
     )
   }
-  throw new CommandError('cluster-root-refused', 'this cluster makes a root token only for an administrator', {
-    hint: `run \`plenum login --admin\`. If nobody can, restart the nodes with ${openingFor(cluster)} (docs/cluster-keys.md)`,
-  })
+  throw new CommandError(
+    'cluster-root-refused',
+    'this cluster allows only a logged-in administrator to generate a root token',
+    {
+      hint: `run \`plenum login --admin\`. If no one can log in, restart the nodes with ${openingFor(cluster)} (docs/cluster-keys.md)`,
+    },
+  )
 }
 
-/** The setting that lets shares alone generate a root token. Each server ignores the other's. */
+/**
+ * Describes the setting that allows generating a root token with key shares and no token. Vault and OpenBao each ignore
+ * the other's setting.
+ */
 function openingFor({ described }: FoundCluster): string {
   const settings = {
     vault: '`enable_unauthenticated_access = ["generate-root"]` at the top level of their configuration',
@@ -88,7 +98,7 @@ function openingFor({ described }: FoundCluster): string {
     : settings[described.server]
 }
 
-/** The token that other commands would use, which may be none. */
+/** Returns the token provider that other commands would use, or `noToken` if there is no login. */
 export function tokensAtHand({ hub, endpoint }: FoundCluster, as: 'operator' | 'renew' = 'operator'): TokenProvider {
   try {
     return tokensFor(hub, { as, endpoint })
@@ -99,7 +109,7 @@ export function tokensAtHand({ hub, endpoint }: FoundCluster, as: 'operator' | '
   }
 }
 
-/** Undefined for a token that is not valid. */
+/** Looks up a token. Returns undefined if it is not valid. */
 export async function lookUp(
   { endpoint, signal }: FoundCluster,
   tokens: TokenProvider,

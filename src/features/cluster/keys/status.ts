@@ -1,6 +1,6 @@
 /**
- * Gathers how a cluster is, and changes nothing. It is needed most when things are broken, so a part that cannot be read
- * becomes a finding, and the other parts are still shown.
+ * Collects a cluster's status without changing anything. Status matters most when something is broken, so a part that
+ * cannot be read becomes a finding, and the other parts are still shown.
  */
 import { unlessDenied } from '../../../core/apply/index.ts'
 import { readBackupStatus } from '../../../core/backups/status.ts'
@@ -39,16 +39,16 @@ export interface ClusterStatus extends Inside, Verdict {
   readonly nodes: readonly Omit<SeenNode, 'error' | 'logIndex'>[]
 }
 
-/** A standby that works has a new entry within half a second. */
+/** How long to wait for a lagging standby. A healthy standby stores a new entry within half a second. */
 const CATCH_UP_MS = 3000
 
 const UNSEEN: Problem = {
   code: 'cluster-sign-in',
-  message: 'members, credentials or backups are not shown: there is no token that may see them',
-  hint: 'run `plenum login --admin`; a new cluster needs `plenum cluster harden` first',
+  message: 'members, credentials or backups are not shown, because no token with access to them is available',
+  hint: 'run `plenum login --admin`; on a new cluster, run `plenum cluster harden` first',
 }
 
-/** With `waitMs` it looks again until there is no error. */
+/** Returns the cluster's status. If `waitMs` is set, polls until there are no errors or the time is up. */
 export async function clusterStatus(hub: OpenHub, options: NodesOptions): Promise<ClusterStatus> {
   const cluster = await findCluster(hub, { ...options, waitMs: options.waitMs ?? 0 })
   return waitUntil(
@@ -64,7 +64,7 @@ async function look(cluster: FoundCluster): Promise<ClusterStatus> {
   const isLed =
     nodes.some(({ leader }) => leader !== undefined) &&
     problemsOfNodes(nodes).every(({ code }) => code !== 'cluster-leader')
-  // A request may reach any node, and ends at the leader.
+  // Send a token only if the nodes can be trusted: a request may reach any node, and is forwarded to the leader.
   const isTrusted = !nodes.some(
     (node) =>
       node.hasOldCa === true || (hasBadCertificate(node) && nodes.some(({ leader }) => leader === node.address)),
@@ -72,7 +72,7 @@ async function look(cluster: FoundCluster): Promise<ClusterStatus> {
   const seen: Partial<Inside & Verdict> = isLed && isTrusted ? await lookWithAnyLogin(cluster, nodes) : {}
   const { errors = [], warnings = [], ...inside } = seen
   const verdict = judgeCluster(nodes, inside, Date.now())
-  // The marker on this machine needs no token, and a restore often leaves none that works.
+  // Also check the marker file on this machine, which needs no token. After a restore, often no token works.
   const isRestoreUnseen = inside.backup === undefined && hasUnfinishedRestore(cluster.hub)
   return {
     nodes: nodes.map(({ address, state, seal, leader, certificateEnds, hasOldCa }) => ({
@@ -103,15 +103,18 @@ async function stalled(cluster: FoundCluster, states: readonly NodeState[]): Pro
   )
 }
 
-/** A restore or a revocation ends the saved session, while the role of the renewal timer may still work. */
+/**
+ * Reads the details that need a token. Falls back to the renewal job's role, which may still work after a restore or a
+ * revocation has invalidated the saved session.
+ */
 async function lookWithAnyLogin(cluster: FoundCluster, nodes: readonly NodeState[]): Promise<Inside & Verdict> {
   const { hub, endpoint } = cluster
-  const lookWith = (tokens: TokenProvider) =>
+  const readWith = (tokens: TokenProvider) =>
     withClient(openClient(endpoint, tokens), (client) => lookInside(cluster, client, nodes))
-  const seen = await lookWith(tokensAtHand(cluster, 'renew'))
+  const seen = await readWith(tokensAtHand(cluster, 'renew'))
   const isRefused = seen.backup === undefined && seen.warnings.includes(UNSEEN)
   const role = isRefused && loginSource(hub, endpoint) === 'session' ? jobRoleTokens(hub, 'renew', endpoint) : undefined
-  return role === undefined ? seen : lookWith(role)
+  return role === undefined ? seen : readWith(role)
 }
 
 async function lookInside(
@@ -132,7 +135,7 @@ async function lookInside(
       if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
       const isServer = error instanceof VaultError && error.code === 'vault-server'
       const hint =
-        "see the leader's log and disks: it answers nothing when they are full. If you stop it, another node takes over"
+        "check the leader's log and disks: it rejects all requests when they are full. If you stop the leader, another node takes over"
       errors.push(...describeFailure(error).problems.map((problem) => (isServer ? { ...problem, hint } : problem)))
       return undefined
     }
@@ -169,7 +172,10 @@ async function lookInside(
   }
 }
 
-/** Adds nothing to a node that does not answer over trusted TLS, which its state reports. */
+/**
+ * Adds details of the certificate that the node serves. Skips a node that does not respond over trusted TLS, because
+ * its state already reports that.
+ */
 async function withCertificate(cluster: FoundCluster, node: NodeState): Promise<SeenNode> {
   const { address, error, hasOldCa = false } = node
   const served = error === undefined && !hasOldCa ? await servedTo(cluster.endpoint.connection, address) : undefined

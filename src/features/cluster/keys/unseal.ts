@@ -1,6 +1,6 @@
 /**
- * Brings every node of an initialised cluster into service: joins the empty ones and gives shares to the sealed ones.
- * It decides by what the nodes say now, so it also finishes an `init` that was cut short.
+ * Brings every node of an initialised cluster into service: joins the empty nodes and submits key shares to the sealed
+ * ones. It acts on the nodes' current state, so it also finishes an interrupted `init`.
  */
 import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -23,11 +23,11 @@ import {
 } from './nodes.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
-/** Called once at most, with the number of shares that are still needed. */
+/** Supplies key shares. Called at most once, with the number of shares that are still needed. */
 type GiveShares = (needed: number) => Promise<readonly Sensitive<string>[]>
 
 export interface ShareOptions extends NodesOptions {
-  /** Identities stand for the shares in the folder of keys that they open. */
+  /** A function that supplies the shares, or private keys that decrypt the shares in the key folder. */
   readonly shares: GiveShares | Identities
 }
 
@@ -37,10 +37,13 @@ export interface Unsealed {
   readonly leader: string | undefined
 }
 
-/** A node with `retry_join` tries every two seconds. One that is still empty after this time is told where to join. */
+/**
+ * How long to let a node join by itself before it is told where to join. A node with `retry_join` tries every two
+ * seconds.
+ */
 const OWN_JOIN_MS = 5000
 
-/** @throws {ProblemsError} with each node that does not serve in the end; the others do */
+/** Unseals as many nodes as possible. @throws {ProblemsError} listing each node that is still not serving */
 export async function unsealCluster(hub: OpenHub, options: ShareOptions): Promise<Unsealed> {
   const cluster = await findOwnCluster(hub, options)
   return putIntoService(cluster, sharesFrom(cluster, options))
@@ -53,9 +56,9 @@ export function sharesFrom({ keys }: FoundCluster, { shares }: ShareOptions): Gi
 export async function putIntoService(cluster: FoundCluster, giveShares: GiveShares): Promise<Unsealed> {
   const before = await readNodeStates(cluster)
   const given = new Set<string>()
-  const told = new Set<string>()
+  const joinRequested = new Set<string>()
   let ledSince: number | undefined
-  // People take their time, which must not count as waiting for nodes.
+  // Prompt before the wait starts, so that the time spent entering shares does not count towards the timeout.
   const needed = Math.max(...before.map(sharesLacking))
   let shares = needed > 0 ? await giveShares(needed) : undefined
 
@@ -68,8 +71,8 @@ export async function putIntoService(cluster: FoundCluster, giveShares: GiveShar
     for (const node of nodes) {
       const { address, state } = node
       if (state === 'unreachable') given.delete(address)
-      if (state === 'uninitialised' && leader !== undefined && isLate && !told.has(address)) {
-        told.add(address)
+      if (state === 'uninitialised' && leader !== undefined && isLate && !joinRequested.has(address)) {
+        joinRequested.add(address)
         await tryAt(cluster, address, (client) =>
           joinRaft(client, leader, cluster.endpoint.connection.caCert, cluster.signal),
         )
@@ -103,7 +106,10 @@ function sharesLacking({ state, seal }: NodeState): number {
   return state === 'sealed' && seal?.type === 'shamir' ? seal.threshold - seal.progress : 0
 }
 
-/** One node's failure must not leave the others sealed. The last look reports the node if it still does not serve. */
+/**
+ * Runs `work` on one node and only warns if Vault returns an error, so that the other nodes are still unsealed. The
+ * final state check reports the node if it is still not serving.
+ */
 async function tryAt(
   cluster: FoundCluster,
   address: string,
@@ -117,7 +123,10 @@ async function tryAt(
   }
 }
 
-/** A joining node still says "sealed" after the last share, but counts from 0 again. */
+/**
+ * Submits shares until the node's progress resets to 0. A joining node still reports "sealed" after the last share, so
+ * the sealed flag cannot be used.
+ */
 export async function give(
   client: VaultClient,
   shares: readonly Sensitive<string>[],
@@ -131,9 +140,9 @@ export function explainWrongShares(cause: unknown): never {
   if (!(cause instanceof VaultError) || !wrong.test(cause.errors.join())) throw cause
   throw new CommandError(
     'unseal-shares',
-    `${cause.address} refuses these shares: at least one is not of this cluster`,
+    `${cause.address} rejected the key shares: at least one does not belong to this cluster`,
     {
-      hint: 'all holders give theirs again; after a restore, the shares from the time of the backup count',
+      hint: 'all holders must submit their shares again; after a restore, use the shares from the time of the backup',
       cause,
     },
   )

@@ -1,4 +1,7 @@
-/** Checks the files of one cluster: each node's by `node-rules.ts`, all against each other, and what starts them. */
+/**
+ * Lints a cluster's files: each node's configuration with `node-rules.ts`, the nodes against each other, and the files
+ * that start the nodes.
+ */
 import type { Finding } from '../../../base/findings/index.ts'
 import { HclSyntaxError, parseSyntax } from '../../../server/hcl/index.ts'
 import { type Block, blocks, meaningOf, textOf } from '../../../core/cluster/block.ts'
@@ -10,10 +13,13 @@ interface Parsed {
   readonly root: Block
 }
 
-/** Units, compose files and scripts. Any other file is the whole configuration of one node. */
+/**
+ * Matches files that start a node: systemd units, Compose files and scripts. Any other file is treated as one node's
+ * complete configuration.
+ */
 export const STARTER: RegExp = /\.(?:service|ya?ml|sh)$/
 
-/** `files` are texts by their names. */
+/** Lints the files. `files` maps each file name to its contents. */
 export function lintCluster(files: ReadonlyMap<string, string>, server: ClusterDescription['server']): Finding[] {
   const nodes: Parsed[] = []
   const faultsOf = (file: string, text: string): Fault[] => {
@@ -25,9 +31,9 @@ export function lintCluster(files: ReadonlyMap<string, string>, server: ClusterD
       return faults
     } catch (error) {
       if (!(error instanceof HclSyntaxError)) throw error
-      // The parser's own message may quote the file.
+      // Do not show the parser's message, because it may quote a secret from the file.
       return [
-        { code: 'cluster-config-broken', at: error, text: 'this is neither HCL nor JSON', hint: 'mend the syntax' },
+        { code: 'cluster-config-broken', at: error, text: 'the file is not valid HCL or JSON', hint: 'fix the syntax' },
       ]
     }
   }
@@ -52,20 +58,26 @@ function* against(earlier: readonly Parsed[], root: Block): Generator<Fault> {
     yield broken(
       root,
       'audit',
-      `differs from ${first.file}: one node cannot take over from the other`,
-      'write the same audit blocks on all nodes, paths included',
+      `differs from ${first.file}, so one node cannot take over from the other`,
+      'use identical audit blocks on all nodes, including the paths',
     )
   if (sealsOf(root) !== sealsOf(first.root))
-    yield broken(root, 'seal', `is of another kind in ${first.file}`, 'give all nodes the same seal')
+    yield broken(root, 'seal', `has a different type in ${first.file}`, 'use the same seal on all nodes')
   const founder = earlier.find((node) => blocks(node.root, 'initialize').length > 0)
   if (founder !== undefined && blocks(root, 'initialize').length > 0)
-    yield broken(root, 'initialize', `is in ${founder.file} too: each founds a cluster`, 'keep it on one node')
+    yield broken(
+      root,
+      'initialize',
+      `is also set in ${founder.file}, so each node would create its own cluster`,
+      'keep the initialize block on only one node',
+    )
   for (const [path, key] of ONE_EACH)
     for (const block of blocks(root, ...path).filter((one) => textOf(one, key) !== '')) {
       const twin = earlier.find((node) =>
         blocks(node.root, ...path).some((one) => textOf(one, key) === textOf(block, key)),
       )
-      if (twin !== undefined) yield broken(block, key, `is the same in ${twin.file}`, 'give each node its own')
+      if (twin !== undefined)
+        yield broken(block, key, `has the same value in ${twin.file}`, 'use a unique value for each node')
     }
 }
 
@@ -79,6 +91,13 @@ function devFlags(text: string): Fault[] {
     const found = /(?<![\w-])--?dev(?:-tls)?(?![\w-]|=false)/.exec(line.replace(/(?:^|\s)#.*/, ''))
     if (found === null) return []
     const at = { line: index + 1, column: found.index + 1 }
-    return [{ code: 'cluster-config-unsafe', at, text: '-dev keeps all secrets in memory alone', hint: 'remove it' }]
+    return [
+      {
+        code: 'cluster-config-unsafe',
+        at,
+        text: '-dev stores all secrets only in memory',
+        hint: 'remove the -dev flag',
+      },
+    ]
   })
 }

@@ -1,7 +1,7 @@
 /**
- * What is wrong with the configuration of one node. The server accepts most of it without a word.
+ * Lint rules for one node's configuration. The server silently accepts most of these mistakes.
  *
- * Invariant: a fault names keys and never their values, for a seal's key or token may stand in the file.
+ * Invariant: a fault mentions keys but never their values, because the file may contain a seal's key or token.
  */
 import type { FindingCode } from '../../../base/findings/index.ts'
 import type { Position } from '../../../server/hcl/index.ts'
@@ -42,125 +42,168 @@ export function faultsOfNode(root: Block, server: Server): Fault[] {
 function* storage(root: Block): Generator<Fault> {
   const [raft] = blocks(root, 'storage', 'raft')
   if (raft === undefined) {
-    yield broken(root, 'storage', 'is not raft', 'write storage "raft": members and snapshots need it')
+    yield broken(root, 'storage', 'is not raft', 'use storage "raft", which cluster membership and snapshots require')
     return
   }
-  if (textOf(raft, 'path') === '') yield broken(raft, 'path', 'is missing', 'name the folder of the data')
+  if (textOf(raft, 'path') === '') yield broken(raft, 'path', 'is missing', 'set it to the data folder')
   if (textOf(raft, 'node_id') === '')
-    yield broken(raft, 'node_id', 'is missing or misspelled: the node takes a random name', 'give it its name')
+    yield broken(
+      raft,
+      'node_id',
+      'is missing or misspelled, so the node gets a random name',
+      "set it to the node's name",
+    )
   for (const block of [root, raft].filter((one) => flagOf(one, 'disable_clustering') === true))
-    yield broken(block, 'disable_clustering', 'keeps a raft node from starting', 'remove it')
+    yield broken(block, 'disable_clustering', 'prevents a raft node from starting', 'remove this setting')
 }
 
 function* addresses(root: Block): Generator<Fault> {
   for (const key of ['api_addr', 'cluster_addr']) {
-    const hint = 'write https://HOST:PORT, as the other nodes reach this one'
-    if (textOf(root, key) === '') yield broken(root, key, 'is missing: the node does not start', hint)
-    else if (!textOf(root, key).startsWith('https://')) yield broken(root, key, 'is not https', hint)
+    const hint = 'set it to the https://HOST:PORT at which the other nodes reach this node'
+    if (textOf(root, key) === '') yield broken(root, key, 'is missing, so the node will not start', hint)
+    else if (!textOf(root, key).startsWith('https://')) yield broken(root, key, 'is not an https:// address', hint)
   }
 }
 
 function* listeners(root: Block): Generator<Fault> {
   const all = blocks(root, 'listener', 'tcp')
-  const certificate = 'give the listener tls_cert_file and tls_key_file'
-  if (all.length === 0) yield broken(root, 'listener', 'of type tcp is missing', 'add one')
+  const certificate = 'set tls_cert_file and tls_key_file in the listener'
+  if (all.length === 0) yield broken(root, 'listener', 'of type tcp is missing', 'add a listener "tcp" block')
   const plain = all.filter((one) => flagOf(one, 'tls_disable') === true)
   for (const one of plain) {
     if (plain.length === all.length)
-      yield broken(one, 'tls_disable', 'leaves nothing that answers a redirect to https', certificate)
+      yield broken(one, 'tls_disable', 'is set on every listener, so redirects to https will fail', certificate)
     else if (!isLoopbackHost(textOf(one, 'address').replace(/:\d+$/, '')))
-      yield unsafe(one, 'tls_disable', 'sends secrets over the network in clear', certificate)
+      yield unsafe(one, 'tls_disable', 'sends secrets over the network in plaintext', certificate)
   }
   for (const one of all.filter((each) => !plain.includes(each))) {
     const key = ['tls_cert_file', 'tls_key_file'].find((each) => textOf(one, each) === '')
     if (key !== undefined)
-      yield broken(one, key, 'is missing: OpenBao would ask a public CA, and Vault does not start', certificate)
+      yield broken(
+        one,
+        key,
+        'is missing, so OpenBao would request a certificate from a public CA and Vault would not start',
+        certificate,
+      )
   }
   const forward = 'consistency_missing_header_forward'
   if (all[0] !== undefined && all.every((one) => flagOf(one, forward) === true))
-    yield broken(all[0], forward, 'is on every listener: nobody can unseal the node', 'keep it to a second listener')
+    yield broken(
+      all[0],
+      forward,
+      'is set on every listener, so the node cannot be unsealed',
+      'set it only on a second listener',
+    )
 }
 
 function* lifetimes(root: Block): Generator<Fault> {
   const secondsOf = (key: string) => parseDurationSeconds(textOf(root, key)) ?? 0
-  const usual = secondsOf('default_lease_ttl')
-  const longest = secondsOf('max_lease_ttl') || 768 * 3600
-  if (usual === 0 && longest < 768 * 3600)
-    yield broken(root, 'default_lease_ttl', 'is missing: the node does not start with this maximum', 'write "1h"')
-  else if (usual === 0)
-    yield unsafe(root, 'default_lease_ttl', 'is missing or no duration: tokens live 32 days', 'write "1h"')
-  else if (usual > longest) yield broken(root, 'default_lease_ttl', 'is above the maximum', 'write "1h"')
-  if (longest < MAX_HOURS * 3600)
-    yield broken(root, 'max_lease_ttl', 'is missing or too short: secret_ids end early', `write "${MAX_HOURS}h"`)
+  const defaultTtl = secondsOf('default_lease_ttl')
+  const maxTtl = secondsOf('max_lease_ttl') || 768 * 3600
+  if (defaultTtl === 0 && maxTtl < 768 * 3600)
+    yield broken(
+      root,
+      'default_lease_ttl',
+      'is missing, so the node will not start with this max_lease_ttl',
+      'set it to "1h"',
+    )
+  else if (defaultTtl === 0)
+    yield unsafe(
+      root,
+      'default_lease_ttl',
+      'is missing or not a valid duration, so tokens last 32 days',
+      'set it to "1h"',
+    )
+  else if (defaultTtl > maxTtl) yield broken(root, 'default_lease_ttl', 'exceeds max_lease_ttl', 'set it to "1h"')
+  if (maxTtl < MAX_HOURS * 3600)
+    yield broken(
+      root,
+      'max_lease_ttl',
+      'is missing or too short, so secret IDs expire early',
+      `set it to "${MAX_HOURS}h"`,
+    )
 }
 
 const LISTENER = ['listener', '*']
-/** The block, the key, the value that is refused, and what it does. */
+/** Unsafe settings, each as: block path, key, rejected value, and its effect. */
 const OPENINGS: readonly (readonly [readonly string[], string, boolean, string])[] = [
-  [[], 'ui', true, "serves the server's own page to everybody"],
-  [[], 'raw_storage_endpoint', true, 'opens the store past the policies of its mounts'],
-  [[], 'unsafe_allow_api_audit_creation', true, 'lets an administrator write any file of the machine'],
-  [[...LISTENER, 'telemetry'], 'unauthenticated_metrics_access', true, 'shows metrics without a token'],
-  [[...LISTENER, 'profiling'], 'unauthenticated_pprof_access', true, 'shows profiles without a token'],
+  [[], 'ui', true, "exposes the server's built-in web UI to everyone"],
+  [[], 'raw_storage_endpoint', true, "allows raw storage access that bypasses the mounts' policies"],
+  [[], 'unsafe_allow_api_audit_creation', true, 'lets an administrator write to any file on the machine'],
+  [[...LISTENER, 'telemetry'], 'unauthenticated_metrics_access', true, 'exposes metrics without a token'],
+  [[...LISTENER, 'profiling'], 'unauthenticated_pprof_access', true, 'exposes profiling data without a token'],
   [
     [...LISTENER, 'inflight_requests_logging'],
     'unauthenticated_in_flight_requests_access',
     true,
-    'shows requests without a token',
+    'exposes in-flight requests without a token',
   ],
-  [['seal', 'transit'], 'tls_skip_verify', true, 'sends the root key to whoever answers'],
+  [
+    ['seal', 'transit'],
+    'tls_skip_verify',
+    true,
+    "sends the root key to the transit server without verifying the server's identity",
+  ],
 ]
 
-/** Each server has its own way to serve rekey and generate-root without a token, and ignores the other's. */
+/**
+ * Vault and OpenBao use different settings to allow rekey and generate-root without a token, and each ignores the
+ * other's.
+ */
 const VAULT_OPENING = 'enable_unauthenticated_access'
 const OPENBAO_OPENINGS = {
-  disable_unauthed_rekey_endpoints: 'is false: anybody can begin or cancel a rekey',
-  disable_unauthed_generate_root_endpoints: 'is false: shares alone make a root token',
+  disable_unauthed_rekey_endpoints: 'is false, so anyone can start or cancel a rekey',
+  disable_unauthed_generate_root_endpoints: 'is false, so a root token can be generated with key shares and no login',
 }
 
 function* openings(root: Block): Generator<Fault> {
   for (const [path, key, refused, text] of OPENINGS)
     for (const block of blocks(root, ...path))
-      if (flagOf(block, key) === refused) yield unsafe(block, key, text, 'remove it')
+      if (flagOf(block, key) === refused) yield unsafe(block, key, text, 'remove this setting')
 }
 
 function* ofOpenBao(root: Block): Generator<Fault> {
   for (const block of blocks(root, ...LISTENER))
     for (const [key, text] of Object.entries(OPENBAO_OPENINGS))
-      if (flagOf(block, key) === false) yield unsafe(block, key, text, 'remove it')
+      if (flagOf(block, key) === false) yield unsafe(block, key, text, 'remove this setting')
   if (textOf(root, VAULT_OPENING) !== '')
     yield broken(
       root,
       VAULT_OPENING,
       'is a setting of HashiCorp Vault, which OpenBao ignores',
-      `remove it; OpenBao has ${Object.keys(OPENBAO_OPENINGS).join(' and ')} in the listener`,
+      `remove this setting; OpenBao uses ${Object.keys(OPENBAO_OPENINGS).join(' and ')} in the listener`,
     )
   if (flagOf(root, 'disable_mlock') !== undefined)
     yield unsafe(
       root,
       'disable_mlock',
-      'does nothing: OpenBao locks no memory',
-      'remove it and switch swap off; for HashiCorp Vault add --server vault',
+      'has no effect, because OpenBao does not lock memory',
+      'remove this setting and disable swap; if the file is for HashiCorp Vault, pass --server vault',
     )
   if (blocks(root, 'audit').length === 0)
-    yield unsafe(root, 'audit', 'is missing: nothing is recorded', 'add two devices')
+    yield unsafe(root, 'audit', 'is missing, so no requests are logged', 'add two audit devices')
   if (blocks(root, 'initialize').length > 0 && blocks(root, 'seal').length === 0)
-    yield broken(root, 'initialize', 'needs a seal that opens by itself', 'remove it, and run `plenum cluster init`')
+    yield broken(root, 'initialize', 'needs an auto-unseal seal', 'remove this block, and run `plenum cluster init`')
 }
 
 function* ofVault(root: Block): Generator<Fault> {
   if (textOf(root, VAULT_OPENING) !== '')
-    yield unsafe(root, VAULT_OPENING, 'opens endpoints without a token', 'remove it')
+    yield unsafe(root, VAULT_OPENING, 'allows access to endpoints without a token', 'remove this setting')
   for (const block of blocks(root, ...LISTENER))
     for (const key of Object.keys(OPENBAO_OPENINGS).filter((one) => textOf(block, one) !== ''))
       yield broken(
         block,
         key,
         'is a setting of OpenBao, which HashiCorp Vault ignores',
-        `remove it; Vault 2 requires a token unless ${VAULT_OPENING} at the top level lists the endpoint`,
+        `remove this setting; Vault 2 requires a token unless the endpoint is listed in the top-level ${VAULT_OPENING}`,
       )
   if (flagOf(root, 'disable_mlock') === undefined)
-    yield broken(root, 'disable_mlock', 'is missing: Vault needs it with raft', 'write true, and switch swap off')
+    yield broken(
+      root,
+      'disable_mlock',
+      'is missing, but Vault requires it with raft storage',
+      'set it to true, and disable swap',
+    )
   const foreign = [
     [[], 'audit'],
     [[], 'initialize'],
@@ -169,5 +212,5 @@ function* ofVault(root: Block): Generator<Fault> {
   ] as const
   for (const [path, key] of foreign)
     for (const block of blocks(root, ...path))
-      if (textOf(block, key) !== '') yield broken(block, key, 'exists in OpenBao alone', 'remove it')
+      if (textOf(block, key) !== '') yield broken(block, key, 'is supported only by OpenBao', 'remove this setting')
 }

@@ -1,4 +1,4 @@
-/** `plenum credentials`: lists them, renews them or writes the timer that does, and retires the old ones. */
+/** `plenum credentials`: lists, renews and retires credentials, or writes a scheduled job that renews them. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { listCredentials } from '../inventory.ts'
 import { lockedProblem } from '../lockout.ts'
@@ -20,19 +20,28 @@ export async function list(options: ListFlags, screen: Screen): Promise<number> 
     listCredentials(hub, { ...options, observer: screen, signal }),
   )
   screen.print(credentialsText(credentials, Date.now()))
-  if (logsSince !== undefined) screen.say(`uses are known since ${isoOrNull(logsSince)?.slice(0, 10)}`)
-  else if (options.lastUse) screen.say('the last use is in the audit logs: name them with --audit-log')
+  if (logsSince !== undefined) screen.say(`last use is based on audit logs since ${isoOrNull(logsSince)?.slice(0, 10)}`)
+  else if (options.lastUse)
+    screen.say('to show when each credential was last used, pass the audit logs with --audit-log')
   if (hidden.length > 0)
-    screen.warn(`this token may not list the secret-ids of ${hidden.join(', ')}`, "an operator's token lists them all")
+    screen.warn(
+      `this token is not allowed to list the secret IDs of ${hidden.join(', ')}`,
+      "use an operator's token to list them all",
+    )
   if (isLockoutHidden)
     screen.warn(
       'this token cannot see lockouts: a role that is shown as valid may be locked out',
-      '`plenum verify` logs in as each reader, and reports one that is',
+      'run `plenum verify`, which logs in as each client and reports any that are locked out',
     )
   const has = (wanted: string): boolean => credentials.some(({ state }) => state === wanted)
-  if (has('missing')) screen.fail('Vault lacks a role', '`plenum up` makes it', 'role-missing')
+  if (has('missing'))
+    screen.fail('a declared role is missing from Vault', 'run `plenum up` to create it', 'role-missing')
   else if (has('ended'))
-    screen.fail('a credential has ended', '`plenum credentials renew` replaces a secret-id', 'credentials-ending')
+    screen.fail(
+      'a credential has expired or is no longer valid',
+      'to replace a secret ID, run `plenum credentials renew`',
+      'credentials-ending',
+    )
   for (const { message, hint, code } of locked.map(lockedProblem)) screen.fail(message, hint, code)
   screen.document({
     credentials: credentials.map((one) => ({
@@ -61,7 +70,7 @@ export async function renew(options: RenewFlags, screen: Screen, roles: readonly
   )
   sayRenewal(renewed, screen)
   if (Object.values(renewed).flat().length === 0)
-    screen.say('nothing was renewed: `plenum up` issues the first credentials')
+    screen.say('nothing was renewed: run `plenum up` to issue the first credentials')
   screen.document(renewed)
   return renewed.denied.length === 0 ? 0 : 1
 }
@@ -71,7 +80,7 @@ export async function retire(options: RetireFlags, screen: Screen, roles: readon
   const accessors = options.accessor?.length === 0 ? undefined : options.accessor
   const isChosen = (accessors ?? issuer ?? machine) !== undefined
   if (!isChosen && roles.length === 0)
-    throw wrongCall('nothing to retire', 'name a role, or give --accessor, --issuer or --machine')
+    throw wrongCall('nothing to retire', 'specify a role, or pass --accessor, --issuer or --machine')
   const hub = openHub(options, screen, 'unchecked')
   const done = await interruptible((signal) => {
     const how = { ...options, approve: approving(options, screen), observer: screen, signal }
@@ -80,7 +89,9 @@ export async function retire(options: RetireFlags, screen: Screen, roles: readon
       : retireCredentials(hub, roles, how)
   })
   screen.say(
-    { changed: 'done', declined: 'nothing was changed', unchanged: 'no replaced secret-id is left' }[done.outcome],
+    { changed: 'done', declined: 'nothing was changed', unchanged: 'no replaced secret IDs are left to retire' }[
+      done.outcome
+    ],
   )
   screen.document(done)
   return done.outcome === 'declined' ? 1 : 0

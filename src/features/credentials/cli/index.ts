@@ -1,2 +1,2 @@
-/** What other commands use of `plenum credentials`. */
+/** The parts of `plenum credentials` that other commands use. */
 export { sayRenewal } from './output.ts'

@@ -8,17 +8,20 @@ export const LIST_OPTIONS = { ...AUDIT_LOG, '--no-last-use': 'do not read the au
 export type ListFlags = Flags<typeof LIST_OPTIONS>
 
 export const RENEW_OPTIONS = {
-  '--due <duration>': { help: 'also those that end within this time', parse: parseDuration },
-  '--older-than <duration>': { help: 'also those of this age, even if they never end', parse: parseDuration },
+  '--due <duration>': { help: 'also renew secret IDs that expire within this time', parse: parseDuration },
+  '--older-than <duration>': {
+    help: 'also renew secret IDs older than this, even if they never expire',
+    parse: parseDuration,
+  },
   ...AUDIT_LOG,
   ...scheduleOptions(),
 } as const
 export type RenewFlags = Flags<typeof RENEW_OPTIONS>
 
 export const RETIRE_OPTIONS = {
-  '--accessor <accessor>': { help: 'this secret ID, wherever it was issued', repeat: true },
-  '--issuer <name>': 'those that this person or role issued; `unknown` for those without a record',
-  '--machine <host>': 'those that were issued on this machine',
+  '--accessor <accessor>': { help: 'retire the secret ID with this accessor, wherever it was issued', repeat: true },
+  '--issuer <name>': 'retire secret IDs issued by this user or role (`unknown` if none is recorded)',
+  '--machine <host>': 'retire secret IDs issued on this host',
   ...AUDIT_LOG,
   ...YES,
 } as const

@@ -1,4 +1,4 @@
-/** Credentials and their renewal as text. */
+/** Formats credentials and renewal results as text. */
 import { describeIssuer } from '../../../core/credentials/issuer.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
 import type { ListedCredential } from '../inventory.ts'
@@ -11,7 +11,7 @@ import { isoOrNull } from '../../../base/text/time.ts'
 
 export function credentialsText(credentials: readonly ListedCredential[], now: number): string {
   return table([
-    ['NAME', 'KIND', 'OWNER', 'STATE', 'AGE', 'LAST USE', 'ENDS', 'ISSUED BY', 'WHERE'],
+    ['NAME', 'KIND', 'OWNER', 'STATE', 'AGE', 'LAST USE', 'EXPIRES', 'ISSUED BY', 'WHERE'],
     ...credentials.map((one) => [
       one.name,
       one.kind,
@@ -28,19 +28,19 @@ export function credentialsText(credentials: readonly ListedCredential[], now: n
 
 function whereOf({ tokens, place, accessor }: ListedCredential): string {
   if (tokens !== undefined)
-    return `auth/${tokens.mount}: ${tokens.type} tokens of ${Math.ceil(tokens.ttlSeconds / 60)} min`
+    return `auth/${tokens.mount}: ${tokens.type} tokens, TTL ${Math.ceil(tokens.ttlSeconds / 60)} min`
   if (place !== undefined) return place.startsWith('https:') ? place : shown(place)
   return accessor === undefined ? '' : `accessor ${accessor}`
 }
 
 export function sayRenewal({ issued, kept, retired, waiting }: RenewedCredentials, screen: Screen): void {
-  if (issued.length > 0) screen.say(`new credentials, to bring to where they are used: ${issued.join(', ')}`)
-  if (kept.length > 0) screen.say(`credentials that are not due: ${kept.join(', ')}`)
-  for (const role of retired) screen.say(`the old secret-id of ${role} is destroyed: Airflow has restarted`)
+  if (issued.length > 0) screen.say(`issued new credentials (copy them to where they are used): ${issued.join(', ')}`)
+  if (kept.length > 0) screen.say(`credentials not yet due for renewal: ${kept.join(', ')}`)
+  for (const role of retired) screen.say(`revoked the old secret ID of ${role}, because Airflow has restarted`)
   for (const { role, why } of waiting)
     screen.warn(
-      `the old secret-id of ${role} still works: ${visible(why)}`,
-      `once every reader has restarted with the new one, run \`plenum credentials retire ${role}\``,
+      `the old secret ID of ${role} has not been revoked: ${visible(why)}`,
+      `once every client has restarted with the new secret ID, run \`plenum credentials retire ${role}\``,
       'credentials-replaced',
     )
 }

@@ -8,7 +8,7 @@ export const CREDENTIALS_COMMAND = defineCommand({
   name: 'credentials',
   summary: 'List and renew secret IDs and certificates',
   description:
-    'Lists the roles, secret-ids and certificates of this environment with owner, age, last use, expiry and issuer. Exit 1 when one has ended, or a role is missing or locked out.',
+    "Lists this environment's roles, secret IDs and certificates with their owner, age, last use, expiry and issuer. Exits with status 1 if a credential is no longer valid, or if a role is missing or locked out.",
   options: LIST_OPTIONS,
   examples: ['plenum credentials', 'plenum credentials -e prod --json'],
   run: async (options, screen) => (await commands()).list(options, screen),
@@ -17,8 +17,8 @@ export const CREDENTIALS_COMMAND = defineCommand({
       name: 'renew',
       summary: 'Issue new secret IDs; the old ones keep working',
       description:
-        "Writes a new secret-id for each role on this machine whose own has ended or ends soon. The old one keeps working. A later run destroys Airflow's once it sees that Airflow has restarted. Made to run every day.",
-      arguments: { '[role...]': 'only these; without --due or --older-than they are replaced now' },
+        "Issues a new secret ID for each role on this machine whose secret ID is no longer valid or expires soon. The old secret ID keeps working. A later run revokes Airflow's old secret ID once it detects that Airflow has restarted. Designed to run daily.",
+      arguments: { '[role...]': 'renew only these roles; immediately, unless --due or --older-than is passed' },
       options: RENEW_OPTIONS,
       examples: ['plenum credentials renew airflow', 'plenum credentials renew --due 30d --schedule systemd'],
       run: async (options, screen, { role }) => (await commands()).renew(options, screen, role),
@@ -27,8 +27,8 @@ export const CREDENTIALS_COMMAND = defineCommand({
       name: 'retire',
       summary: 'Revoke secret IDs that were replaced or lost',
       description:
-        'Destroys the secret IDs that this machine has replaced. Make sure that every client has the new one first. With --accessor, --issuer or --machine it destroys the matching ones instead, and revokes their tokens. Shows when each was last used, and asks.',
-      arguments: { '[role...]': 'as `plenum credentials` names them' },
+        'Revokes the secret IDs that this machine has replaced. Make sure that every client has the new one first. With --accessor, --issuer or --machine, it instead revokes the matching secret IDs and their tokens. Shows when each was last used, and asks for confirmation.',
+      arguments: { '[role...]': 'role names, as listed by `plenum credentials`' },
       options: RETIRE_OPTIONS,
       examples: ['plenum credentials retire airflow', 'plenum credentials retire ci --machine old-laptop'],
       run: async (options, screen, { role }) => (await commands()).retire(options, screen, role),

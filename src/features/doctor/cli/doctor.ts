@@ -1,4 +1,4 @@
-/** `plenum doctor` */
+/** Implements `plenum doctor`. */
 import { join, relative } from 'node:path'
 import { type DoctorFinding, findingOf, LEVELS } from '../model/index.ts'
 import { explain } from '../../../base/findings/index.ts'
@@ -27,18 +27,18 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
   if (options.dsn === undefined)
     screen.say(
       examined.managed === undefined
-        ? "Not checked: the connections and variables in Airflow's database. --dsn URL includes them."
-        : 'Not checked: the connections, variables and settings that are stored in the service.',
+        ? "Not checked: the connections and variables in Airflow's database. Pass --dsn URL to include them."
+        : 'Not checked: the connections, variables and settings stored in the managed Airflow service.',
     )
   if (!options.tools || examined.missingTools.includes('gitleaks'))
     screen.say(
-      'Not checked: secrets in other files and in comments, because gitleaks did not run. Doctor itself looks only where Airflow projects usually keep them.',
+      'Not checked: secrets in other files and in comments, because gitleaks did not run. Without it, doctor only checks where Airflow projects usually store secrets.',
     )
-  if (examined.missingTools.length > 0) screen.say(`Not installed, so not asked: ${examined.missingTools.join(', ')}.`)
+  if (examined.missingTools.length > 0) screen.say(`Skipped (not installed): ${examined.missingTools.join(', ')}.`)
   return findings.some(({ severity }) => LEVELS.indexOf(severity) <= LEVELS.indexOf(options.failOn)) ? 1 : 0
 }
 
-/** The report stays alone on stdout. */
+/** Runs `--fix`. Prints to stderr so that stdout contains only the report. */
 async function fix(folder: string, options: DoctorFlags, screen: Screen): Promise<void> {
   const { fixFindings } = await import('../../adopt/index.ts')
   const { status } = await fixFindings(folder, {
@@ -46,10 +46,13 @@ async function fix(folder: string, options: DoctorFlags, screen: Screen): Promis
     show: (proposal) => showProposal(proposal, screen, false),
     approve: () => ask('Change these files?', options.yes, screen),
   })
-  screen.say(status === 'done' ? 'The files are changed: `git diff` shows how.' : 'Nothing was changed.')
+  screen.say(status === 'done' ? 'Files updated. Run `git diff` to review the changes.' : 'Nothing was changed.')
 }
 
-/** Adds the advice of the catalogue, and makes the path one that an editor or CI finds from the current folder. */
+/**
+ * Prepares a finding for display: adds the default hint for its code, and makes its path relative to the current folder
+ * so that editors and CI can resolve it.
+ */
 function shown({ code, severity, at, where, id, text, hint }: DoctorFinding, folder: string): DoctorFinding {
   const place = at === undefined ? where : { ...at, file: relative('.', join(folder, at.file)) }
   return findingOf({ code, level: severity }, { at: place, id, text, hint: hint ?? explain(code)?.mend })

@@ -2,18 +2,22 @@
 import type { Flags } from '../../../terminal/globals.ts'
 
 export const DOCTOR_OPTIONS = {
-  '--all': 'list every place, and the notes',
-  '--exclude <path>': { help: 'leave out this file or folder; may have * and ?', repeat: true },
-  '--fail-on <level>': { help: 'exit 1 from this level on', choices: ['error', 'warning', 'note'], default: 'error' },
-  '--sarif <file>': 'also write what is wrong as SARIF',
-  '--baseline <file>': 'known findings, which are left out (default: plenum-baseline.json in the folder)',
-  '--no-baseline': 'show the known findings too',
-  '--write-baseline': 'replace the baseline with the present findings',
-  '--address <url>': 'also look at this Vault, with VAULT_TOKEN or ~/.vault-token',
-  '--dsn <url>': { help: "also look at Airflow's database; better in PLENUM_DOCTOR_DSN", env: 'PLENUM_DOCTOR_DSN' },
-  '--fix': 'first make the safe edits that need no Vault: shows them, and asks',
-  '-y, --yes': 'with --fix: do not ask',
-  '--allow-dirty': 'with --fix: also where git could not take the edits back',
-  '--no-tools': 'do not call ruff, gitleaks and hadolint',
+  '--all': 'list every location, and include notes',
+  '--exclude <path>': { help: 'skip this file or folder (supports * and ? wildcards)', repeat: true },
+  '--fail-on <level>': {
+    help: 'exit with status 1 on findings of this level or higher',
+    choices: ['error', 'warning', 'note'],
+    default: 'error',
+  },
+  '--sarif <file>': 'also write the findings to a SARIF file',
+  '--baseline <file>': 'file of known findings to hide (default: plenum-baseline.json in the project folder)',
+  '--no-baseline': 'also show findings that are in the baseline',
+  '--write-baseline': 'replace the baseline with the current findings',
+  '--address <url>': 'also check this Vault, using VAULT_TOKEN or ~/.vault-token',
+  '--dsn <url>': { help: "also check Airflow's database (prefer setting PLENUM_DOCTOR_DSN)", env: 'PLENUM_DOCTOR_DSN' },
+  '--fix': 'first apply safe fixes that need no Vault, after confirmation',
+  '-y, --yes': 'with --fix: skip the confirmation prompt',
+  '--allow-dirty': 'with --fix: edit files even if git cannot restore them',
+  '--no-tools': 'do not run ruff, gitleaks or hadolint',
 } as const
 export type DoctorFlags = Flags<typeof DOCTOR_OPTIONS>

@@ -1,4 +1,4 @@
-/** The report of doctor as text: one numbered step for each thing to do, with its places. */
+/** Formats doctor's report as text: one numbered step per kind of problem, with the locations where it occurs. */
 import { type DoctorFinding, groupFindings, type Level, LEVELS } from '../model/index.ts'
 import { SERVICE_TITLES } from '../../../airflow/index.ts'
 import { explain } from '../../../base/findings/index.ts'
@@ -8,7 +8,7 @@ import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 
 const MAX_LINES = 8
-/** These say why nothing works yet, so they are listed at every level. */
+/** Findings that explain why the setup does not work yet. They are listed even when their level is `note`. */
 const ALWAYS_LISTED = new Set(['service-cannot-start', 'airflow-does-not-read-vault'])
 
 export function reportText(
@@ -35,25 +35,26 @@ export function reportText(
       `${index + 1}. ${colours[severity](severity)} ${paint.bold(code)}`,
       ...(effect === undefined ? [] : [effect]),
       ...shown.map(({ where, text }) => `  ${paint.dim(visible(where))}  ${visible(text)}`),
-      ...(shown.length < step.length ? [`  and ${step.length - shown.length} more: --all shows them`] : []),
+      ...(shown.length < step.length ? [`  and ${step.length - shown.length} more (use --all to show them)`] : []),
       ...new Set(
         shown.flatMap(({ hint }) =>
-          hint === undefined ? [] : `${paint.good('to do:')} ${visible(hint.replaceAll('\n', '; '))}`,
+          hint === undefined ? [] : `${paint.good('fix:')} ${visible(hint.replaceAll('\n', '; '))}`,
         ),
       ),
     ].join('\n   ')
   })
   const counts = LEVELS.map((level) => plural(grouped.filter(({ severity }) => severity === level).length, level))
   const sum = [
-    findings.length === 0 ? paint.good('Nothing to report') : counts.join(', '),
-    ...(listed.length < findings.length ? ['--all lists each place and the notes'] : []),
+    findings.length === 0 ? paint.good('No problems found') : counts.join(', '),
+    ...(listed.length < findings.length ? ['use --all to list every location and note'] : []),
     ...(known > 0 ? [`${known} in the baseline`] : []),
-    ...(silenced > 0 ? [`${silenced} silenced`] : []),
+    ...(silenced > 0 ? [`${silenced} suppressed by comments`] : []),
   ]
   const head =
     airflow === undefined
-      ? 'No file names the version of Airflow.'
-      : `Airflow ${airflow}${airflow.startsWith('2.') ? ', which gets no further fixes' : ''}.`
-  const where = managed === undefined ? '' : ` It runs on ${managed.map((one) => SERVICE_TITLES[one]).join(' and ')}.`
+      ? 'Could not detect the Airflow version from the project files.'
+      : `Airflow ${airflow}${airflow.startsWith('2.') ? ', which no longer receives fixes' : ''}.`
+  const where =
+    managed === undefined ? '' : ` The project runs on ${managed.map((one) => SERVICE_TITLES[one]).join(' and ')}.`
   return [head + where, ...blocks, `${sum.join('; ')}.`].join('\n\n')
 }

@@ -6,8 +6,8 @@ export const DOCTOR_COMMAND = defineCommand({
   name: 'doctor',
   summary: 'Check an Airflow project for problems with its secrets',
   description:
-    'Reads the settings, containers and DAGs in a folder, and lists what to mend first. Needs no plenum.yaml, runs nothing of the project, and shows no value. Asks a Vault or a database only if you name it. Exit 1 when there is an error.',
-  arguments: { '[path]': 'the folder of the project (default: this one)' },
+    'Checks the settings, containers and DAGs in a folder, and lists the problems in the order to fix them. Does not need plenum.yaml, run project code or print secret values. Connects to Vault or a database only if you specify one. Exits with status 1 if it finds an error.',
+  arguments: { '[path]': 'the project folder (default: the current folder)' },
   options: DOCTOR_OPTIONS,
   examples: [
     'plenum doctor',

@@ -1,4 +1,6 @@
-/** Finds the settings of Airflow's VaultBackend among all settings, and the folders that it reads with them. */
+/**
+ * Finds the VaultBackend configurations among a project's settings, and the Vault folders that they make Airflow read.
+ */
 import { backendFolders } from '../../../airflow/backend-folders.ts'
 import { isVaultImage } from './dev-server.ts'
 import type { Backend, Definition, FileFacts, Service, Setting, VaultFolder, VaultSecret } from './facts.ts'
@@ -14,8 +16,8 @@ export function backendsOf(settings: readonly Setting[]): Backend[] {
     const kwargs = KWARGS_SETTING.test(setting.name) ? jsonObjectOf(withDefaults(setting.value)) : undefined
     if (kwargs === undefined) return []
     const named = classes.filter(({ name }) => `${name}_KWARGS` === setting.name)
-    const beside = named.filter(({ at }) => at.file === setting.at.file)
-    if (!(beside.length > 0 ? beside : named).some(({ value }) => /\.VaultBackend\b/.test(value))) return []
+    const inSameFile = named.filter(({ at }) => at.file === setting.at.file)
+    if (!(inSameFile.length > 0 ? inSameFile : named).some(({ value }) => /\.VaultBackend\b/.test(value))) return []
     const prefix = setting.name.replace(/S$/, '__')
     const singles = settings
       .filter(({ name }) => name.startsWith(prefix))
@@ -24,7 +26,10 @@ export function backendsOf(settings: readonly Setting[]): Backend[] {
   })
 }
 
-/** A class of the project's own, or one that a variable names, may read Vault too. */
+/**
+ * Checks whether the project configures a secrets backend that may read Vault. A custom backend class, or one set
+ * through a variable, is assumed to read Vault.
+ */
 export function readsVault({ settings, services }: FileFacts): boolean {
   return (
     settings.some(
@@ -40,12 +45,12 @@ export function foldersOf({ kwargs, setting }: Backend): VaultFolder[] {
   return backendFolders(kwargs).map((folder) => ({ ...folder, at: setting.at }))
 }
 
-/** `secret/connections/` */
+/** Returns the folder's path prefix, such as `secret/connections/`. */
 export function prefixOf({ mount, path }: VaultFolder): string {
   return path === '' ? `${mount}/` : `${mount}/${path}/`
 }
 
-/** The connections and variables that Airflow finds among these secrets. */
+/** Returns the connections and variables that Airflow would find among these Vault secrets. */
 export function definitionsIn(secrets: readonly VaultSecret[], folders: readonly VaultFolder[]): Definition[] {
   return secrets.flatMap(({ path, at }): Definition[] => {
     const folder = folders.find((one) => path.startsWith(prefixOf(one)))

@@ -1,6 +1,6 @@
 /**
- * A baseline lists the findings that are known, so that only new ones fail. It has no line numbers, which every edit would
- * change: a finding is its code, file and id, and each entry covers one finding.
+ * A baseline lists known findings so that only new ones fail the run. It identifies a finding by code, file and id,
+ * because line numbers change with every edit. Each baseline entry covers one finding.
  */
 import { z } from 'zod'
 import type { DoctorFinding } from './rule.ts'
@@ -20,7 +20,10 @@ const BASELINE = z.object({
 const knownOf = ({ code, at, where, id = '' }: DoctorFinding): Known => ({ code, file: at?.file ?? where, id })
 const keyOf = ({ file, code, id }: Known): string => JSON.stringify({ file, code, id })
 
-/** A look that failed is never frozen: it would hide that later ones fail too. */
+/**
+ * Serializes findings as a baseline file. Checks that failed to run are omitted, because recording them would hide
+ * later failures.
+ */
 export function baselineText(findings: readonly DoctorFinding[]): string {
   const lines = findings
     .filter(({ code }) => code !== 'doctor-not-asked')
@@ -28,7 +31,7 @@ export function baselineText(findings: readonly DoctorFinding[]): string {
   return `{\n  "version": 1,\n  "findings": [${lines.sort().join(',')}\n  ]\n}\n`
 }
 
-/** Undefined if the text is no baseline. */
+/** Returns the findings that are not in `baseline`, or undefined if `baseline` is not a valid baseline file. */
 export function withoutKnown(findings: readonly DoctorFinding[], baseline: string): DoctorFinding[] | undefined {
   const known = BASELINE.safeParse(parseStoredJson(baseline)).data?.findings
   if (known === undefined) return undefined

@@ -1,10 +1,13 @@
-/** The one test for a dev server of Vault or OpenBao among compose services. Doctor reports them, and adopt replaces them. */
+/**
+ * Detects compose services that run a Vault or OpenBao dev server. Shared by `doctor`, which reports them, and `adopt`,
+ * which replaces them.
+ */
 
 export interface ServerSigns {
   readonly image: string | undefined
-  /** Entry point and command. */
+  /** The service's entrypoint and command. */
   readonly command: string
-  /** The names of its environment variables. */
+  /** The names of the service's environment variables. */
   readonly names: readonly string[]
 }
 
@@ -19,9 +22,9 @@ export function hasRootToken({ names }: Pick<ServerSigns, 'names'>): boolean {
 export function isDevServer(signs: ServerSigns): boolean {
   const { image, command } = signs
   const isVault = hasRootToken(signs) || isVaultImage(image)
-  // Without a command, the images start a dev server.
+  // The Vault and OpenBao images start a dev server by default.
   if (command.trim() === '') return isVault
   if (!/\bserver\b[^]*\s--?dev\b/.test(command)) return false
-  // A service that is only built has no image to go by.
+  // A service with only `build:` has no image name to check, so check its command instead.
   return isVault || (image === undefined && /^\s*(?:\S*(?:vault|bao)\s+)?server\b/.test(command))
 }

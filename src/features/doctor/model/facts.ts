@@ -1,36 +1,45 @@
 /**
- * What doctor knows of a project. It is gathered once (`gather.ts`), and all rules read it. Facts hold values as the
- * files have them, so they are never printed or stored.
+ * The facts that doctor collects about a project. They are gathered once (`gather.ts`) and read by all rules. Facts
+ * contain raw values from the files, including secrets, so they are never printed or stored.
  */
 import type { ManagedService } from '../../../airflow/index.ts'
 import type { DagFacts } from '../../../sources/dags/index.ts'
 import type { FilePlace } from '../../../base/findings/index.ts'
 
-/** The files of a project. Paths are relative to its folder, with `/`. */
+/** The files of a project. Paths are relative to the project folder and use `/` as the separator. */
 export interface ProjectFiles {
   readonly paths: readonly string[]
-  /** Reads the file anew. Undefined if it is binary, huge or unreadable: the owner of the files reports that. */
+  /**
+   * Reads the file, without caching. Returns undefined if it is binary, too large or unreadable. The implementation
+   * must report those cases.
+   */
   read(path: string): string | undefined
-  /** False for a file that git ignores and does not track. */
+  /** Returns false for a file that git ignores and does not track. */
   isShared(path: string): boolean
-  /** Whether a file or folder exists. The path may be absolute or leave the folder. Default: `paths` decides. */
+  /**
+   * Checks whether a file or folder exists. The path may be absolute or outside the project. If omitted, `paths` is
+   * used instead.
+   */
   exists?(path: string): boolean
-  /** Whether git would ignore this file, which need not exist. */
+  /** Checks whether git would ignore this file. The file does not need to exist. */
   isIgnored?(path: string): boolean
 }
 
-/** A name with its value. Options of airflow.cfg and of the chart have the name of their environment variable. */
+/**
+ * A setting found in a file. Options from airflow.cfg and Helm values use the name of the equivalent environment
+ * variable.
+ */
 export interface Setting {
   readonly name: string
-  /** After the file's own unquoting. References such as `${X:-y}` are still in it. */
+  /** The value with the file format's quoting removed. References such as `${X:-y}` are not expanded. */
   readonly value: string
   readonly at: FilePlace
   readonly source: 'compose' | 'env' | 'cfg' | 'dockerfile' | 'helm' | 'script' | 'yaml'
-  /** The compose service, or the component of the chart, that alone gets it. */
+  /** The compose service or chart component that the setting applies to, if it applies to only one. */
   readonly service?: string | undefined
-  /** The reader of the file fills in `$NAME` before Airflow sees the value. */
+  /** Whether `$NAME` in the value is expanded, for example by compose, before Airflow sees it. */
   readonly isFilledIn?: boolean
-  /** Why the value does not get through the syntax of its file. */
+  /** Set if the file's syntax corrupts the value. Describes the problem. */
   readonly fault?: string | undefined
 }
 
@@ -41,11 +50,14 @@ export interface Written {
 
 export interface Password extends Written {
   readonly id: string
-  /** The host that it opens, if the file says. */
+  /** The host that the password is for, if the file specifies one. */
   readonly host?: string
-  /** Decides the advice. A chart's connections and variables move to Vault, its other secrets stay in the cluster, and the others are in DAG code or an option. */
+  /**
+   * Selects the hint. `vault`: a connection or variable in a chart, which should move to Vault. `cluster`: another
+   * chart secret, which stays in the cluster. `code`: found in DAG code. `option`: found in an Airflow option.
+   */
   readonly belongsIn?: 'vault' | 'cluster' | 'code' | 'option'
-  /** The object of which `id` is a key: `Secret db`. */
+  /** The Kubernetes object that contains the key `id`, such as `Secret db`. */
   readonly holder?: string | undefined
 }
 
@@ -62,43 +74,46 @@ export interface Service {
   readonly image: Written | undefined
   readonly isBuilt: boolean
   readonly isAirflow: boolean
-  /** Entry point and command, joined by blanks. */
+  /** The entrypoint and command, joined with spaces. */
   readonly command: string
   readonly healthCheck: string
   readonly environment: readonly Setting[]
   readonly envFiles: readonly string[]
-  /** The paths without which compose does not start it. Those with an unknown variable are left out. */
+  /** The paths that must exist for compose to start the service. Paths that contain an unknown variable are omitted. */
   readonly needs: readonly NeededPath[]
   readonly extendsAnother: boolean
   readonly profiles: readonly string[]
-  /** Those that are published on all interfaces. */
+  /** The ports that are published on all interfaces. */
   readonly openPorts: readonly Written[]
-  /** The host's side of each volume. */
+  /** The host path of each volume. */
   readonly mounts: readonly Written[]
   /** Added capabilities, and `privileged`. */
   readonly privileges: readonly Written[]
 }
 
-/** A place that gives Airflow a connection or variable. */
+/** A location that defines an Airflow connection or variable. */
 export interface Definition {
   readonly kind: 'connection' | 'variable'
-  /** In lower case if it comes from the environment, where case is lost. */
+  /** Lowercased if it comes from an environment variable, because the variable name does not preserve case. */
   readonly id: string
-  /** `hub` is plenum.yaml. Files to import, `airflow connections add` and Python scripts count as `database`. */
+  /**
+   * Where the definition is stored. `hub` means plenum.yaml. Export files, `airflow connections add` commands and
+   * Python scripts count as `database`.
+   */
   readonly store: 'hub' | 'vault' | 'environment' | 'database'
   readonly at: FilePlace | string
 }
 
-/** A secret that a script writes to Vault, or that lies there. */
+/** A secret that is stored in Vault, or that a script writes to Vault. */
 export interface VaultSecret {
-  /** With the mount, without `data/`. */
+  /** Includes the mount, but not the `data/` segment. */
   readonly path: string
-  /** Undefined if they are not to be seen. */
+  /** The secret's field names, or undefined if they cannot be determined. */
   readonly fields: readonly string[] | undefined
   readonly at: FilePlace | string
 }
 
-/** A folder of Vault with connections or variables. */
+/** A Vault folder that contains connections or variables. */
 export interface VaultFolder {
   readonly kind: Definition['kind']
   readonly mount: string
@@ -113,82 +128,93 @@ export interface Backend {
   readonly kwargs: Readonly<Record<string, unknown>>
 }
 
-/** A setting that a file hands to a managed service. */
+/** A setting that a file passes to a managed Airflow service. */
 export interface ManagedSetting {
   readonly service: ManagedService
-  /** The name of its environment variable. */
+  /** The name of the equivalent environment variable. */
   readonly name: string
-  /** The name as the file has it: `secrets.backend`. */
+  /** The name as written in the file, such as `secrets.backend`. */
   readonly written: string
-  /** The source text of its value, which may be an expression. */
+  /** The source text of the value, which may be an expression. */
   readonly text: string
   readonly at: FilePlace
 }
 
 export interface ManagedFacts {
-  /** The files that show a service, each with the version of Airflow that it names. */
+  /** The files that indicate a managed service, each with the Airflow version that it specifies. */
   readonly environments: { service: ManagedService; at: FilePlace; airflow: string | undefined }[]
   readonly settings: ManagedSetting[]
 }
 
-/** What the readers of single files find. */
+/** The facts collected from individual files. */
 export interface FileFacts {
   readonly settings: Setting[]
-  /** Settings in ConfigMaps, Kustomize generators and the arguments of kubectl and helm. They count only as committed secrets. */
+  /**
+   * Settings in ConfigMaps, Kustomize generators, and kubectl and helm arguments. They are only checked for committed
+   * secrets.
+   */
   readonly nestedSettings: Setting[]
   readonly services: Service[]
-  /** They come from compose services, `FROM` and the chart, with the defaults of variables filled in. */
+  /**
+   * Container images from compose services, `FROM` lines and Helm values, with variables replaced by their defaults.
+   */
   readonly images: Written[]
   /** The users that containers run as. */
   readonly users: (Written & { readonly service?: string })[]
   /** The names of build arguments. */
   readonly buildArguments: Written[]
-  /** Lines of requirements, and commands that install packages. */
+  /** Lines from requirements files, and commands that install packages. */
   readonly packages: Written[]
   readonly definitions: Definition[]
-  /** Passwords in files of connections or variables, in commands that add them, in chart values and in Secrets. */
+  /** Passwords found in connection and variable files, `airflow` commands, Helm values and Kubernetes Secrets. */
   readonly passwords: Password[]
-  /** The values of a chart of Airflow, with the switches of the official one's own variables. */
+  /**
+   * Values files for an Airflow Helm chart. `switches` lists which of the official chart's built-in environment
+   * variables are enabled.
+   */
   readonly charts: {
     readonly at: FilePlace
     readonly isOfficial: boolean
     readonly switches: Readonly<Record<string, boolean>>
   }[]
-  /** The options of Airflow that plenum.yaml keeps in Vault. */
+  /** The Airflow options that plenum.yaml stores in Vault. */
   readonly hubOptions: Written[]
   readonly vaultSecrets: VaultSecret[]
-  /** Where plenum.yaml keeps its entries, unless teams are apart. */
+  /** The Vault folders where plenum.yaml stores its entries. Empty with `teams: apart`. */
   readonly hubFolders: VaultFolder[]
-  /** The versions of Airflow that plenum.yaml files declare. */
+  /** The Airflow versions declared in plenum.yaml files. */
   readonly hubVersions: string[]
-  /** Where a script or a chart starts a dev server. */
+  /** Locations where a script or chart starts a Vault dev server. */
   readonly devServers: FilePlace[]
-  /** Where a listener of Vault has TLS switched off. */
+  /** Locations where a Vault listener has TLS disabled. */
   readonly plainListeners: FilePlace[]
-  /** Names of Python dicts with settings of the backend, which nothing hands to Airflow. */
+  /** Names of Python dicts that contain secrets backend settings but are never passed to Airflow. */
   readonly idleSettings: Written[]
-  /** Files that do not parse, and why. */
+  /** Files that could not be parsed, each with the reason. */
   readonly unread: Written[]
 }
 
-/** The lists of `FileFacts` have only files that are in use: no `*.bak`. */
+/** All facts about a project. The lists inherited from `FileFacts` exclude inactive files such as `*.bak`. */
 export interface Facts extends FileFacts {
-  /** The facts of files that are not in use. They count only for secrets in the repository. */
+  /** Facts from inactive files such as `*.bak`. They are only checked for committed secrets. */
   readonly unused: FileFacts
-  /** `2.11.2` or `3.3`. Undefined if no file tells. */
+  /** The Airflow version, such as `2.11.2` or `3.3`. Undefined if no file specifies it. */
   readonly airflow: string | undefined
   /** The version of the HashiCorp provider, if it is pinned. */
   readonly provider: string | undefined
-  /** A service, chart or Dockerfile puts Airflow into a container. An Airflow on PATH is then not the project's. */
+  /**
+   * Whether a compose service, chart or Dockerfile runs Airflow in a container. If so, an `airflow` on PATH is not the
+   * project's Airflow.
+   */
   readonly hasAirflowImage: boolean
   readonly managed: ManagedFacts
   readonly dags: DagFacts
   readonly hasHub: boolean
   /** The path of plenum.yaml. */
   readonly hubFile: string | undefined
-  /** A file that is in use sets a secrets backend that can read Vault. */
+  /** Whether an active file configures a secrets backend that can read Vault. */
   readonly readsVault: boolean
-  /** `definitions` has the rows of Airflow's database. */
+  /** Whether `definitions` includes the rows of Airflow's database. */
   readonly isDatabaseRead: boolean
   readonly backends: readonly Backend[]
   readonly exists: (path: string) => boolean

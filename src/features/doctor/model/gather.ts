@@ -1,4 +1,6 @@
-/** Reads the files of a project into facts, one file at a time. It runs nothing, and touches the disk only by `files`. */
+/**
+ * Collects facts from a project's files, one file at a time. Runs no code, and accesses the disk only through `files`.
+ */
 import { type CodeFile, isCodeFile, readDagCode } from '../../../sources/dags/index.ts'
 import { imageVersion, pinnedVersions } from '../../../sources/read/detected-version.ts'
 import { backendsOf, definitionsIn, foldersOf, readsVault } from './backends.ts'
@@ -14,7 +16,7 @@ export async function gatherFacts(files: ProjectFiles): Promise<Facts> {
   const [used, unused] = [noFacts(), noFacts()]
   const kinds = new Map(files.paths.map((path) => [path, kindOfFile(path)]))
   const read = (path: string): string | undefined => (kinds.has(path) ? files.read(path) : undefined)
-  // Environment files come first, because compose files refer to them.
+  // Read environment files first, because compose files refer to them.
   for (const [path, kind] of [...kinds].sort(([, a], [, b]) => Number(b === 'env') - Number(a === 'env')))
     if (kind !== undefined) readFile(path, kind, read, NOT_IN_USE.test(path) ? unused : used)
   for (const path of new Set(used.services.flatMap(({ envFiles }) => envFiles)))
@@ -35,8 +37,8 @@ export async function gatherFacts(files: ProjectFiles): Promise<Facts> {
   readDagLiterals(dags.files, files.paths, read, used)
 
   const { settings, packages, images, unread } = used
-  const said = new Set(unread.map(({ at }) => at.file))
-  for (const at of dags.unparsed) if (!said.has(at.file)) unread.push({ text: 'the syntax is wrong here', at })
+  const reported = new Set(unread.map(({ at }) => at.file))
+  for (const at of dags.unparsed) if (!reported.has(at.file)) unread.push({ text: 'syntax error', at })
   for (const { name, value, at } of settings)
     if (name === '_PIP_ADDITIONAL_REQUIREMENTS') packages.push({ text: value, at })
   const managed = readManaged(files.paths, read)

@@ -1,35 +1,41 @@
 /**
- * Joins findings that have one cause or one fix, for reports that people read. The data keeps one finding for each
- * place, because edits, baselines, comments and SARIF need the places.
+ * Groups findings that share a cause or a fix, for human-readable reports. The underlying data keeps one finding per
+ * location, because edits, baselines, ignore comments and SARIF need each location.
  */
 import type { DoctorFinding } from './rule.ts'
 import { append } from '../../../base/collections/groups.ts'
 
 interface Grouping {
-  /** What the findings of a group share, besides their code and level. */
+  /** What findings must have in common to be grouped, in addition to their code and level. */
   readonly by: 'project' | 'file' | 'id'
-  /** The text for a group with several ids. */
+  /** Builds the message for a group with several ids. */
   readonly text?: (ids: string) => string
 }
 
-/** For other codes, findings with the same text are a group. */
+/** How to group findings, by code. Findings with other codes are grouped when their messages are identical. */
 const GROUPINGS: ReadonlyMap<string, Grouping> = new Map<string, Grouping>([
-  ['empty-entry-hides-variable', { by: 'project', text: (ids) => `empty, or empty unless the host sets them: ${ids}` }],
-  ['dag-reads-variable-at-parse-time', { by: 'file', text: (ids) => `each load of the file reads ${ids}` }],
-  ['dag-reads-connection-at-parse-time', { by: 'file', text: (ids) => `each load of the file reads ${ids}` }],
-  ['encryption-key-in-repository', { by: 'file', text: (ids) => `committed in plaintext: ${ids}` }],
+  [
+    'empty-entry-hides-variable',
+    { by: 'project', text: (ids) => `these variables are empty, or are empty unless set on the host: ${ids}` },
+  ],
+  ['dag-reads-variable-at-parse-time', { by: 'file', text: (ids) => `reads ${ids} every time the file is parsed` }],
+  ['dag-reads-connection-at-parse-time', { by: 'file', text: (ids) => `reads ${ids} every time the file is parsed` }],
+  ['encryption-key-in-repository', { by: 'file', text: (ids) => `keys committed in plaintext: ${ids}` }],
   ['connection-password-in-repository', { by: 'file', text: (ids) => `passwords in plaintext: ${ids}` }],
   ['secret-read-from-environment', { by: 'id' }],
 ])
-/** Code that reads `AIRFLOW_CONN_*` or `AIRFLOW_VAR_*` itself does so by habit, often for dozens of names. */
+/**
+ * Code that reads `AIRFLOW_CONN_*` or `AIRFLOW_VAR_*` directly often does so for dozens of names, so these findings are
+ * grouped per project.
+ */
 const OWN_NAMES: Grouping = {
   by: 'project',
-  text: (ids) => `code reads ${ids}, and finds nothing once they are in Vault`,
+  text: (ids) => `code reads ${ids} from the environment, which stops working once they move to Vault`,
 }
 const MAX_IDS = 4
 const MAX_APART = 8
 
-/** One finding for each group, at its first place. */
+/** Returns one finding per group, positioned at the group's first location. */
 export function groupFindings(findings: readonly DoctorFinding[]): DoctorFinding[] {
   const groups = new Map<string, DoctorFinding[]>()
   for (const found of findings) {
@@ -39,13 +45,13 @@ export function groupFindings(findings: readonly DoctorFinding[]): DoctorFinding
   }
   return [...groups.values()].flatMap(([first, ...rest]) => {
     if (first === undefined || rest.length === 0) return first ?? []
-    // The passwords of a chart open different systems, and each has its own fix.
+    // Keep a chart's passwords separate: they belong to different systems, and each has its own fix.
     if (first.code === 'connection-password-in-repository' && first.hint !== undefined && rest.length < MAX_APART)
       return [first, ...rest]
     const ids = [...new Set([first, ...rest].map(({ id }) => id))]
     const list = ids.slice(0, MAX_IDS).join(', ') + (ids.length > MAX_IDS ? ', …' : '')
     const text = (ids.length > 1 ? groupingOf(first)?.text?.(list) : undefined) ?? first.text
-    return { ...first, text: `${text} (${rest.length + 1} places)` }
+    return { ...first, text: `${text} (${rest.length + 1} locations)` }
   })
 }
 

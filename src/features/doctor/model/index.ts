@@ -1,7 +1,7 @@
 /**
- * Says what is wrong with the secrets of an Airflow project: files -> facts (`gather.ts`, `read/`) -> findings (`rules/`).
+ * Finds problems with an Airflow project's secrets: files -> facts (`gather.ts`, `read/`) -> findings (`rules/`).
  *
- * Invariants: nothing of the project is run, and no finding holds a value.
+ * Invariants: no project code is run, and no finding contains a secret value.
  */
 export { definitionsIn, foldersOf, prefixOf } from './backends.ts'
 export { baselineText, withoutKnown } from './baseline.ts'

@@ -1,4 +1,6 @@
-/** The public half of an S3 key pair, which is no secret. `ids` has all names that the code reads. */
+/**
+ * Checks whether `id` names an S3 access key ID, which is not a secret. `ids` lists all the names that the code reads.
+ */
 export function isKeyId(id: string, ids: ReadonlySet<string> = new Set()): boolean {
   if (/access_key_id$/i.test(id)) return true
   const stem = /^(.*)access_key$/i.exec(id)?.[1]

@@ -1,4 +1,6 @@
-/** Puts findings in the order in which they are best mended: by level, then as the table of rules has them, then by place. */
+/**
+ * Sorts findings in the order in which they should be fixed: by level, then by position in `RULES`, then by location.
+ */
 import type { DoctorFinding, Level } from './rule.ts'
 import { RULES } from './rules/index.ts'
 

@@ -1,4 +1,4 @@
-/** Tells from the path of a file what it is for. The place decides how much a finding weighs. */
+/** Infers a file's purpose from its path. The purpose affects the level of the findings in that file. */
 import type { FilePlace } from '../../../base/findings/index.ts'
 import type { Facts, Service } from './facts.ts'
 import type { Level } from './rule.ts'
@@ -9,7 +9,7 @@ const SAMPLE =
   /[._-](?:example|sample|template|dist)(?:\.\w+)?$|(?:^|\/)(?:tests?|\.?ci|\.github|\.circleci)\/|(?:^|[/._-])(?:(?:unit_?)?tests?|ci|travis|pipelines|example|sample)\.[^/]*$|\.(?:test|ci)$|Jenkinsfile$/i
 const LOCAL = /(?:^|[/._-])(?:dev|development|local|override|devcontainer)(?:[/._-]|$)/i
 
-/** Settings of tests, CI jobs, and files that people copy before they fill them in. */
+/** Checks whether the file is a test or CI configuration, or a template that users copy and fill in. */
 export function isSample({ file }: FilePlace): boolean {
   return SAMPLE.test(file)
 }
@@ -22,12 +22,18 @@ export function noteInDevelopment(at: FilePlace): Level | undefined {
   return LOCAL.test(at.file) ? 'note' : noteInSample(at)
 }
 
-/** DAG code runs only in Airflow's containers, so the rights of the others matter less here. */
+/**
+ * Lowers a finding to a note for containers other than Airflow's. They run no DAG code, so their privileges matter
+ * less.
+ */
 export function noteOutsideAirflow({ isAirflow }: Pick<Service, 'isAirflow'>, at: FilePlace): Level | undefined {
   return isAirflow ? noteInDevelopment(at) : 'note'
 }
 
-/** What everybody with the repository can read, whether it is in use or not. */
+/**
+ * Returns the settings or passwords that anyone with access to the repository can read, including those in inactive
+ * files.
+ */
 export function inRepository<List extends 'settings' | 'passwords'>(facts: Facts, list: List): Facts[List][number][] {
   const nested = list === 'settings' ? [...facts.nestedSettings, ...facts.unused.nestedSettings] : []
   return [...facts[list], ...facts.unused[list], ...(nested as Facts[List])].filter(({ at }) => facts.isShared(at.file))

@@ -1,19 +1,28 @@
-/** A rule is a pure function from facts to the places where something is wrong. `src/base/findings` has its general words. */
+/**
+ * A rule is a pure function from facts to the locations of problems. The general explanation of each rule is in
+ * `src/base/findings`.
+ */
 import type { FilePlace, FindingCode } from '../../../base/findings/index.ts'
 import type { Facts } from './facts.ts'
 
 export type Level = 'error' | 'warning' | 'note'
 
 export interface Hit {
-  /** The file is relative to the examined folder, with `/`. A text names a place that is no file, such as a Vault. */
+  /**
+   * A position in a file, whose path is relative to the project folder and uses `/`. A string describes a location that
+   * is not a file, such as a Vault path.
+   */
   readonly at: FilePlace | string
-  /** The id, setting or service that it is about. With the code and the file it identifies a finding in a baseline. */
+  /**
+   * The id, setting or service that the finding is about. A baseline identifies a finding by this id, the code and the
+   * file.
+   */
   readonly id?: string | undefined
-  /** What is wrong in this case. It never holds a value. */
+  /** Describes this occurrence of the problem. Never contains a secret value. */
   readonly text: string
-  /** Only where the case has more to say than the catalogue. */
+  /** Overrides the default hint for the rule's code. Set only when there is more specific advice. */
   readonly hint?: string | undefined
-  /** Default: that of the rule. */
+  /** Defaults to the rule's level. */
   readonly level?: Level | undefined
 }
 
@@ -24,10 +33,10 @@ export interface Rule {
 }
 
 export interface DoctorFinding {
-  /** One of the catalogue, or that of another tool behind its name: `ruff/AIR301`. */
+  /** One of Plenum's finding codes, or another tool's code prefixed with the tool's name, such as `ruff/AIR301`. */
   readonly code: string
   readonly severity: Level
-  /** For people: `.env:12:1`. */
+  /** The human-readable location, such as `.env:12:1`. */
   readonly where: string
   readonly at: FilePlace | undefined
   readonly id: string | undefined
@@ -37,8 +46,8 @@ export interface DoctorFinding {
 
 export function findingOf({ code, level }: { readonly code: string; readonly level: Level }, hit: Hit): DoctorFinding {
   const { id, text, hint } = hit
-  const said = { code, severity: hit.level ?? level, id, text, hint }
-  if (typeof hit.at === 'string') return { ...said, where: hit.at, at: undefined }
+  const common = { code, severity: hit.level ?? level, id, text, hint }
+  if (typeof hit.at === 'string') return { ...common, where: hit.at, at: undefined }
   const { file, line, column } = hit.at
-  return { ...said, where: `${file}:${line}:${column}`, at: { file, line, column } }
+  return { ...common, where: `${file}:${line}:${column}`, at: { file, line, column } }
 }

@@ -1,4 +1,7 @@
-/** A comment in the line of a finding, or alone in the line above, silences it: `# plenum: ignore CODE, CODE -- reason`. */
+/**
+ * Suppresses findings that have a `# plenum: ignore CODE, CODE -- reason` comment on the same line, or on its own line
+ * directly above.
+ */
 import { type DoctorFinding, findingOf } from './rule.ts'
 
 const COMMENT = /(?:#|;|--|\/\/) *plenum: *ignore +(.*)/
@@ -31,7 +34,7 @@ export function withoutSilenced(
         found,
         findingOf(
           { code: 'doctor-no-reason', level: 'warning' },
-          { at, id: code, text: `the comment on ${code} gives no reason` },
+          { at, id: code, text: `the ignore comment for ${code} is missing a reason` },
         ),
       ]
     silenced.push(found)

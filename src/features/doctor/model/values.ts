@@ -1,14 +1,14 @@
-/** Judges values as files write them: with references to variables, as placeholders, or in clear. */
+/** Classifies the values found in files as variable references, placeholders or plaintext secrets. */
 import { hasSpilledPassword, isJsonObject, parseJsonText } from '../../../airflow/index.ts'
 import { findStandIn } from '../../../airflow/detect/index.ts'
 import { interpolate } from '../../../sources/read/compose/interpolation.ts'
 
-/** Puts `y` for `${X:-y}`. Other references stay. */
+/** Replaces each `${X:-y}` with its default `y`. Other references are left unchanged. */
 export function withDefaults(text: string): string {
   return text.replaceAll(/\$\{\w+:?-([^{}]*)\}/g, '$1')
 }
 
-/** The text with the variables that are known. If one is not, its reference stays. */
+/** Expands the variables in `text` from `known`. Returns `text` unchanged if any variable is unknown. */
 export function filledIn(text: string, known: ReadonlyMap<string, string>): string {
   const filled = interpolate(text, (name) => known.get(name))
   return filled.kind === 'text' && !filled.hasUnset ? filled.text : text
@@ -18,7 +18,10 @@ const REFERENCE = /\$[{(]|^\$+\w+$|^\$[a-z-]+:[\w.-]+$|\{\{|^\{\w+\}$|^<.*>$|^%\
 const PLACEHOLDER =
   /^(?:\**|x+|\.{3}|(?:change|replace)[-_ ]?(?:me|this|it).*|your[-_ ].*|todo|placeholder|dummy|example|test|minioadmin|localstack|true|false|none|null|~)$/i
 
-/** Whether the secret itself stands here, and neither a reference nor a placeholder. A default is a value. */
+/**
+ * Checks whether `text` is an actual secret rather than a reference or a placeholder. A variable's default counts as an
+ * actual value.
+ */
 export function isLiteral(text: string): boolean {
   const value = withDefaults(text).trim()
   const isEmptyPem = value.startsWith('-----BEGIN') && !/(?![Xx]{8})[A-Za-z\d+/]{8}[A-Za-z\d+/]{32}/.test(value)
@@ -34,10 +37,10 @@ export function jsonObjectOf(text: string): Readonly<Record<string, unknown>> | 
   return value !== undefined && isJsonObject(value) ? value : undefined
 }
 
-/** For a password with an unencoded `/`, which would otherwise end the login. */
+/** Parses a URI whose password contains an unencoded `/`, which would normally end the credentials part. */
 const SPILLED_LOGIN = /^[\w+.-]+:\/\/[^:/@{]*:(?!\/\/)(?<password>.*)@(?<host>[^:/?]*)/
 
-/** The password and the host of a connection that is written as an address or as JSON. Empty where it has none. */
+/** Returns the password and host of a connection written as a URI or as JSON. A missing part is an empty string. */
 export function loginOf(text: string): { readonly password: string; readonly host: string } {
   const value = withDefaults(text)
   const { password, host } =
@@ -48,7 +51,7 @@ export function loginOf(text: string): { readonly password: string; readonly hos
   return { password: typeof password === 'string' ? password : '', host: typeof host === 'string' ? host : '' }
 }
 
-/** This machine, or a name that only a compose network or a cluster knows. */
+/** Checks whether the host is this machine, or a name that resolves only inside a compose network or a cluster. */
 export function isNearHost(host: string): boolean {
   return !host.includes('.') || /^127\.|\.(?:svc|cluster\.local|localhost|docker\.internal)$/.test(host)
 }

@@ -1,8 +1,9 @@
 /**
- * `plenum set`, `add`, `edit`, `restore`, `remove` and `rename`: each shows its review, asks, and names the way back.
+ * Implements `plenum set`, `add`, `edit`, `restore`, `remove` and `rename`. Each shows the change, asks for
+ * confirmation and prints how to undo it.
  *
- * Invariant: in a terminal, what the user typed is discarded only by Ctrl-C or an explicit answer, never by Enter or a
- * failure. It is kept in memory alone.
+ * Invariant: in a terminal, the user's input is discarded only by Ctrl-C or an explicit answer, never by Enter or a
+ * failure. The input is only ever kept in memory.
  */
 import { addEntry } from '../add.ts'
 import { draftEntry, type EntryDraft, saveDraft } from '../draft.ts'
@@ -25,14 +26,14 @@ import { askSecret, askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { AddConnectionFlags, AddSecretFlags, AddVariableFlags, ChangeFlags, SetFlags } from './options.ts'
 
-/** What lasts from one try to the next. */
+/** State that is preserved across retries. */
 interface Memory {
   typed?: Sensitive<string>
-  /** Calls `enter` on the first try, and returns `typed` on later ones. */
+  /** Calls `enter` on the first attempt, and returns the saved input (`typed`) on retries. */
   once(enter: () => Promise<Sensitive<string>>): Promise<Sensitive<string>>
-  /** Whether the person was told of somebody else's version. */
+  /** Whether the user has been told that someone else saved a newer version. */
   hasLostRace?: boolean
-  /** The environment, with a token that the person has entered in place of a denied one. */
+  /** The process environment, including any token that the user entered to replace a denied one. */
   processEnv: NodeJS.ProcessEnv
 }
 
@@ -97,7 +98,8 @@ function change(
   const memory: Memory = {
     processEnv: options.processEnv,
     async once(enter) {
-      // With --json or a redirected stderr, the user could type a value but not confirm it.
+      // With --json or a redirected stderr, the user could type a value but not confirm it, so require confirmation
+      // first.
       if (screen.io.stdin.isTTY === true && !screen.interactive && !dryRun)
         await confirmOrFail('save a value', options, screen)
       return (memory.typed ??= await enter())
@@ -125,7 +127,7 @@ function change(
   })
 }
 
-/** Enter saves, unless it would overwrite a value despite a warning. */
+/** Asks whether to save a typed value. The default is yes, unless the change overwrites a value and has warnings. */
 async function confirmTyped(review: EntryReview, { io }: Screen): Promise<boolean> {
   const question = `${actionText(review).replace(/^./, (letter) => letter.toUpperCase())}?`
   if (review.action === 'add' || review.notes.length === 0) return askYesNo(question, true, io)
@@ -135,22 +137,27 @@ async function confirmTyped(review: EntryReview, { io }: Screen): Promise<boolea
 
 async function prepareRetry(code: string, memory: Memory, typed: Sensitive<string>, screen: Screen): Promise<boolean> {
   const { io } = screen
-  const isOfText =
+  const isInputError =
     code.startsWith('hub-') || ['entry-value', 'entry-decided-elsewhere', 'entry-not-editable'].includes(code)
   if (
-    !(await askYesNo(isOfText ? 'Correct what you typed in your editor?' : 'Try again with what you typed?', true, io))
+    !(await askYesNo(
+      isInputError ? 'Open your editor to correct what you typed?' : 'Try again with what you typed?',
+      true,
+      io,
+    ))
   )
     return false
   try {
-    if (isOfText) memory.typed = editText(typed, io)
+    if (isInputError) memory.typed = editText(typed, io)
   } catch (error) {
     screen.failure(describeFailure(error))
     return prepareRetry('entry-editor', memory, typed, screen)
   }
   if (code === 'entry-race') memory.hasLostRace = true
-  // A token in a file is read again by the next try. Nobody else can change this process's variable.
+  // A token file is read again on retry, but VAULT_TOKEN cannot be changed from outside this process, so prompt for a
+  // new token.
   if (code.endsWith('-denied') && io.env['VAULT_TOKEN'] !== undefined) {
-    const token = (await askSecret('A new token, or nothing for the same', io)).reveal()
+    const token = (await askSecret('New Vault token (leave empty to keep the current one)', io)).reveal()
     if (token !== '') memory.processEnv = { ...io.env, VAULT_TOKEN: token }
   }
   return true
@@ -165,26 +172,30 @@ function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen:
     undo: undo === null ? null : screen.calls(undo).slice(1, -1),
   })
   if (status !== 'saved') {
-    screen.say(status === 'unchanged' ? 'nothing to change: it is so already' : 'nothing was changed')
+    screen.say(status === 'unchanged' ? 'nothing to change: the entry is already up to date' : 'nothing was changed')
     return status === 'unchanged' || dryRun ? 0 : 1
   }
   screen.say(
-    `${action === 'remove' ? 'removed' : `saved as version ${version}`}${undo === null ? '' : `; ${undo} takes it back`}`,
+    `${action === 'remove' ? 'removed' : `saved as version ${version}`}${undo === null ? '' : `; to undo, run ${undo}`}`,
   )
   if (action === 'add' && changed.kind === 'connection')
-    screen.say(`Next: \`plenum test ${shellQuote(changed.id)}\` checks that it connects`)
+    screen.say(`Next: run \`plenum test ${shellQuote(changed.id)}\` to test the connection`)
   for (const text of unfinished)
-    screen.fail(`it is saved, but not all that follows: ${text}`, '`plenum apply` does the rest', 'entry-unfinished')
+    screen.fail(
+      `the change was saved, but a follow-up step failed: ${text}`,
+      'run `plenum apply` to complete the remaining steps',
+      'entry-unfinished',
+    )
   const isStale = changed.login !== undefined && reportLogin(changed.login, screen)
   return unfinished.length === 0 && !isStale ? 0 : 1
 }
 
-/** Returns whether the provider rejects the restored value. */
+/** Prints the result of testing the restored value. Returns true if the provider rejected it. */
 function reportLogin({ status, cause, reason, fix }: NonNullable<EntryRestored['login']>, screen: Screen): boolean {
-  if (status === 'works') screen.say('its provider accepts the restored value')
+  if (status === 'works') screen.say('the provider accepts the restored value')
   else if (status === 'stale') screen.fail(`the restored value is stale: ${reason}`, fix ?? undefined, 'rotation-stale')
   else if (status === 'expiring') screen.warn(`the restored value works, but ${reason}`, fix ?? undefined)
   else if (cause !== 'no-provider')
-    screen.warn(`the restored value was not tested at its provider: ${reason}`, fix ?? undefined)
+    screen.warn(`the restored value was not tested against its provider: ${reason}`, fix ?? undefined)
   return status === 'stale'
 }

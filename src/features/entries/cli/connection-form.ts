@@ -1,7 +1,7 @@
 /**
- * Gathers a new connection from options, and asks for the fields that its type needs beyond them.
+ * Builds a new connection from command-line options, and prompts for any other fields that its type needs.
  *
- * Invariant: options are checked before the first question, and each answer before the next question.
+ * Invariant: the options are validated before the first prompt, and each answer is validated before the next prompt.
  */
 import { fieldLabelled, type FormField, formOf, normalizeConnType } from '../../../airflow/index.ts'
 import { joinFieldPath, objectIn, parsePort, PORT_TEXT, problemsOfFields } from '../../../hub/index.ts'
@@ -18,7 +18,7 @@ import type { AddConnectionFlags } from './options.ts'
 const PLAIN = ['host', 'port', 'schema', 'login', 'description'] as const
 const OTHER = ['database', 'roleArn', 'privateKeyFile', 'extra', 'passwordStdin'] as const
 
-/** Returns a URI or JSON. @throws {CommandError} */
+/** Collects a connection from options and prompts. Returns it as a URI or JSON. @throws {CommandError} */
 export async function enterConnection(
   options: AddConnectionFlags,
   screen: Screen,
@@ -28,12 +28,13 @@ export async function enterConnection(
   if (options.uri === true || options.fromFile !== undefined || (!interactive && options.type === undefined)) {
     if ([...PLAIN, ...OTHER].every((name) => options[name] === undefined))
       return enterValue('URI or JSON of the connection', true, screen, signal, options.fromFile)
-    throw wrongCall('a connection needs a type', 'add --type, such as postgres, http or generic')
+    throw wrongCall('missing connection type', 'pass --type with a value such as postgres, http or generic')
   }
   const given = objectIn(options.extra ?? '{}')
-  if (given === undefined) throw wrongCall('--extra is no JSON object', `for example --extra '{"sslmode": "require"}'`)
+  if (given === undefined)
+    throw wrongCall('--extra is not a JSON object', `use a format such as --extra '{"sslmode": "require"}'`)
   if (options.port !== undefined && options.port !== '' && parsePort(options.port) === undefined)
-    throw badValue('invalid --port', `a port is ${PORT_TEXT}`)
+    throw badValue('invalid --port', `expected ${PORT_TEXT}`)
   const type = options.type ?? (await askType(io))
   const fields = new Map<string, Json>(
     PLAIN.flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])),
@@ -48,7 +49,7 @@ export async function enterConnection(
     const [name, key] = fieldLabelled(type, flag) ?? []
     if (name === undefined) throw notForType(flag, type)
     if (key === undefined ? fields.has(name) : extra.has(key))
-      throw wrongCall(`${flag} and --${name} set the same field`, 'give only one of them')
+      throw wrongCall(`${flag} and --${name} set the same field`, 'pass only one of these options')
     if (key === undefined) fields.set(name, value)
     else extra.set(key, value)
   }
@@ -85,10 +86,10 @@ function notForType(flag: string, type: string): Error {
   )
 }
 
-/** A known type is accepted in any case. */
+/** Prompts for the connection type. Known types are matched case-insensitively. */
 async function askType(io: Io): Promise<string> {
-  const answer = await askText('Type, such as postgres, http, aws or generic', io, (text) =>
-    /^[\w.+-]+$/.test(text.trim()) ? undefined : 'A type is one word',
+  const answer = await askText('Connection type (such as postgres, http, aws or generic)', io, (text) =>
+    /^[\w.+-]+$/.test(text.trim()) ? undefined : 'The type must be a single word',
   )
   const type = answer.trim()
   return problemOf(type, new Map()) === undefined ? type : type.toLowerCase()
@@ -110,11 +111,11 @@ async function fillIn(
 
 function complaintOf(type: string, keys: readonly string[], answer: string): string | undefined {
   if (answer === '') return undefined
-  if (keys[0] === 'port') return parsePort(answer) === undefined ? `A port is ${PORT_TEXT}` : undefined
+  if (keys[0] === 'port') return parsePort(answer) === undefined ? `The port must be ${PORT_TEXT}` : undefined
   return problemOf(type, new Map([[joinFieldPath(keys), answer]]))?.text
 }
 
-/** The first problem for which saving these fields would be refused. */
+/** Returns the first error that would prevent these fields from being saved. */
 function problemOf(type: string, fields: ReadonlyMap<string, Json>): { text: string; hint: string } | undefined {
   const values = new Map([['conn_type', type] as const, ...fields].map(([name, value]) => [name, sensitive(value)]))
   return problemsOfFields({ kind: 'connection', id: 'new' }, values).find(({ severity }) => severity === 'error')

@@ -1,4 +1,4 @@
-/** `plenum declare`: shows the declarations that it would add, and asks. */
+/** Implements `plenum declare`: shows the declarations to be added and asks for confirmation. */
 import { plural } from '../../../base/text/plural.ts'
 import { table } from '../../../base/text/table.ts'
 import { visible } from '../../../base/sensitive/index.ts'
@@ -28,7 +28,7 @@ export async function declare(options: DeclareFlags, screen: Screen, names: read
   )
   screen.document(declared)
   const { status, files } = declared
-  if (status === 'saved') screen.say(`declared; no value was changed. Commit ${files.join(', ')}`)
+  if (status === 'saved') screen.say(`entries declared; no values were changed. Commit ${files.join(', ')}`)
   else screen.say(status === 'unchanged' ? 'nothing to declare' : 'nothing was changed')
   return status === 'declined' && !isDryRun ? 1 : 0
 }

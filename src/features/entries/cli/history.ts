@@ -1,4 +1,4 @@
-/** `plenum history`: the versions of one entry, or the recent changes of the hub. */
+/** Implements `plenum history`: lists the versions of one entry, or the hub's recent changes. */
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
@@ -31,7 +31,7 @@ async function listVersions(options: HistoryFlags, screen: Screen, name: string)
     ageOf(at, Date.now()),
     ...writerCells(namePrefix(hub.hub), writer, Number.POSITIVE_INFINITY),
   ]
-  // One row above the versions that were copied together.
+  // Each run of versions that were copied together gets a single "copied" row above it.
   const copyRows = (index: number): string[][] => {
     const isWithNext = (at: number): boolean => isSameCopy(versions[at]?.copied, versions[at + 1]?.copied)
     const { version, copied } = versions[index] ?? {}
@@ -104,8 +104,8 @@ function explainGaps(screen: Screen, rows: readonly Row[]): void {
   const unrecorded = rows.filter(({ reported, action }) => reported === null && action !== 'expired')
   if (unrecorded.length === 0) return
   screen.say(
-    `"${NO_RECORD}": changed outside Plenum or by an older Plenum, or the record was not kept. See Vault's audit log.`,
+    `"${NO_RECORD}" means that the change was made outside Plenum or by an older release, or that its record was not retained. See Vault's audit log.`,
   )
   const entities = [...new Set(unrecorded.flatMap(({ writtenByEntity }) => writtenByEntity ?? []))]
-  if (entities.length > 0) screen.say(`Entity IDs to search for: ${visible(entities.join(', '))}`)
+  if (entities.length > 0) screen.say(`Entity IDs to search for in the audit log: ${visible(entities.join(', '))}`)
 }

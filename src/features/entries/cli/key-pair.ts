@@ -1,6 +1,6 @@
 /**
- * The private key of a Snowflake connection, and its passphrase. The key is stored as base64 of the PEM text: the
- * provider reads that since 6.3.0, and several of those releases read nothing else.
+ * Reads the private key and passphrase of a Snowflake connection. The key is stored as base64-encoded PEM, which the
+ * Snowflake provider accepts since 6.3.0 and which is the only format that several of those releases accept.
  */
 import { createPrivateKey } from 'node:crypto'
 import { join } from 'node:path'
@@ -19,15 +19,21 @@ export interface KeyPair {
 
 const NONE = sensitive('')
 
-/** Asks for the passphrase if the key needs one and none is given. @throws {CommandError} */
+/**
+ * Reads a key file. Prompts for the passphrase if the key is encrypted and no passphrase was passed.
+ * @throws {CommandError}
+ */
 export function readKeyPair(file: string, passphrase: Sensitive<string> | undefined, screen: Screen): Promise<KeyPair> {
   return keyPairOf(readPem(file, screen), passphrase, screen)
 }
 
-/** Undefined if the user chooses a password instead. @throws {CommandError} if the user cancels. */
+/**
+ * Prompts for a private key. Returns undefined if the user chooses a password instead.
+ * @throws {CommandError} if the user cancels.
+ */
 export async function askKeyPair(screen: Screen): Promise<KeyPair | undefined> {
   for (;;) {
-    const answer = (await askText('Private key (path of a PEM file; empty to use a password)', screen.io)).trim()
+    const answer = (await askText('Path to the private key PEM file (leave empty to use a password)', screen.io)).trim()
     if (answer === '') return undefined
     try {
       return await keyPairOf(
@@ -43,7 +49,7 @@ export async function askKeyPair(screen: Screen): Promise<KeyPair | undefined> {
   }
 }
 
-/** No shell expands `~` in an answer. */
+/** Reads a PEM file. Expands `~`, because a path typed at a prompt does not pass through a shell. */
 function readPem(path: string, { io }: Screen): Sensitive<string> {
   const home = io.env['HOME']
   return readTextFile(path.startsWith('~/') && home !== undefined ? join(home, path.slice(2)) : path)
@@ -57,15 +63,15 @@ async function keyPairOf(
   const key = pem.map((text) => Buffer.from(`${text.trimEnd()}\n`).toString('base64'))
   if (!/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(pem.reveal())) {
     if (!opens(pem, ''))
-      throw badValue('this is not a private key in PEM format', 'use the private key file, such as rsa_key.p8')
-    // The hook takes the password as the passphrase, and fails if the key has none.
+      throw badValue('not a private key in PEM format', 'use the private key file, such as rsa_key.p8')
+    // Airflow's Snowflake hook uses the password as the passphrase, and fails if the key is not encrypted.
     if (given !== undefined)
-      throw badValue('the private key is not encrypted, so it takes no password', 'leave out --password-stdin')
+      throw badValue('a password was provided, but the private key is not encrypted', 'omit --password-stdin')
     return { key, passphrase: NONE }
   }
   if (given === undefined && screen.interactive) {
     const complaintOf = (answer: string) =>
-      answer === '' || opens(pem, answer) ? undefined : 'Wrong passphrase (empty to choose another key)'
+      answer === '' || opens(pem, answer) ? undefined : 'Wrong passphrase (leave empty to choose another key)'
     const passphrase = await askSecret('Passphrase', screen.io, { hint: NOT_SAVED, complaintOf })
     if (passphrase.reveal() !== '') return { key, passphrase }
     throw badValue('the private key is encrypted', 'enter its passphrase')
@@ -76,7 +82,9 @@ async function keyPairOf(
   return { key, passphrase: given }
 }
 
-/** The hook strips the passphrase too. */
+/**
+ * Checks whether the key can be loaded with this passphrase. Trims the passphrase, as Airflow's Snowflake hook does.
+ */
 function opens(pem: Sensitive<string>, passphrase: string): boolean {
   try {
     createPrivateKey({ key: pem.reveal(), format: 'pem', passphrase: passphrase.trim() })

@@ -1,4 +1,4 @@
-/** The options of the commands that see and change entries. */
+/** The options of the commands that view and change entries. */
 import { InvalidArgumentError } from 'commander'
 import { parseMoment } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
@@ -11,31 +11,31 @@ export const CHANGE_OPTIONS = {
 export type ChangeFlags = Flags<typeof CHANGE_OPTIONS>
 
 const OWNER = {
-  '--project <name>': 'the project that gets it (default: the only one, or the one that the id names)',
+  '--project <name>': 'project to add the entry to (default: the only project, or the one in the id)',
 } as const
 
 export const DECLARE_OPTIONS = {
-  '--project <name>': 'the project that gets them (default: the one that each was created in)',
+  '--project <name>': 'project to declare the entries in (default: where each was created)',
   ...CHANGE_OPTIONS,
 } as const
 export type DeclareFlags = Flags<typeof DECLARE_OPTIONS>
 
 export const LIST_OPTIONS = {
-  '--project <name>': 'only this project',
+  '--project <name>': 'only entries in this project',
   '--problems': 'only entries with a problem',
-  '--older-than <time>': { help: 'only what was last written before: 90d, or a date', parse: parseMoment },
-  '--deleted': 'only what is deleted',
+  '--older-than <time>': { help: 'only entries last written before this time: 90d, or a date', parse: parseMoment },
+  '--deleted': 'only deleted entries',
 } as const
 export type ListFlags = Flags<typeof LIST_OPTIONS>
 
 export const SHOW_OPTIONS = {
-  '--reveal <field>': 'print the value of this field IN PLAINTEXT, and nothing else',
+  '--reveal <field>': "print only this field's value, IN PLAINTEXT",
 } as const
 export type ShowFlags = Flags<typeof SHOW_OPTIONS>
 
 function parseLimit(text: string): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text)
-  throw new InvalidArgumentError('Expected a whole number from 1.')
+  throw new InvalidArgumentError('Expected a positive integer.')
 }
 
 export const HISTORY_OPTIONS = {
@@ -46,14 +46,14 @@ export const HISTORY_OPTIONS = {
 export type HistoryFlags = Flags<typeof HISTORY_OPTIONS>
 
 export const WHY_OPTIONS = {
-  '--project <name>': 'with teams apart: the project whose task asks (default: the owner)',
+  '--project <name>': "with `teams: apart`, check as this project (default: the entry's owner)",
 } as const
 export type WhyFlags = Flags<typeof WHY_OPTIONS>
 
 export const SET_OPTIONS = {
   '--from-file <path>': { help: 'read the value from this file', conflicts: ['unset'] },
   '--unset': 'remove the field',
-  '--as-json': { help: 'the value for a key of extra is JSON', conflicts: ['unset'] },
+  '--as-json': { help: 'parse the value as JSON (for keys of extra)', conflicts: ['unset'] },
   ...CHANGE_OPTIONS,
 } as const
 export type SetFlags = Flags<typeof SET_OPTIONS>
@@ -75,11 +75,11 @@ const FIELD_OPTIONS = [
 export const ADD_CONNECTION_OPTIONS = {
   ...OWNER,
   '--uri': {
-    help: 'ask for a URI or JSON, or read it from standard input',
+    help: 'prompt for a URI or JSON, or read it from standard input',
     conflicts: FIELD_OPTIONS,
   },
   '--from-file <path>': { help: 'read a URI or JSON from this file', conflicts: FIELD_OPTIONS },
-  '--type <type>': 'conn_type: postgres, http, aws, …',
+  '--type <type>': 'connection type: postgres, http, aws, …',
   '--host <host>': 'host name',
   '--port <port>': 'port',
   '--database <name>': "database (Airflow's schema field; for Snowflake, extra.database)",
@@ -87,8 +87,8 @@ export const ADD_CONNECTION_OPTIONS = {
   '--login <login>': 'user name',
   '--description <description>': 'description',
   '--role-arn <arn>': 'aws: the IAM role to assume',
-  '--private-key-file <path>': 'snowflake: log in with this PEM key; the password is its passphrase',
-  '--extra <json>': 'a JSON object without secrets',
+  '--private-key-file <path>': "snowflake: PEM private key; the password is the key's passphrase",
+  '--extra <json>': 'extra fields as a JSON object (must not contain secrets)',
   '--password-stdin': 'read the password from standard input',
   ...CHANGE_OPTIONS,
 } as const
@@ -103,8 +103,8 @@ export type AddVariableFlags = Flags<typeof ADD_VARIABLE_OPTIONS>
 
 export const ADD_SECRET_OPTIONS = {
   ...OWNER,
-  '--field <name>': { help: 'a field to enter', repeat: true },
-  '--from-file <path>': 'read the value of the --field, or else a JSON object, from this file',
+  '--field <name>': { help: 'name of a field to enter a value for', repeat: true },
+  '--from-file <path>': "read the field's value (with --field) or a JSON object from this file",
   ...CHANGE_OPTIONS,
 } as const
 export type AddSecretFlags = Flags<typeof ADD_SECRET_OPTIONS>

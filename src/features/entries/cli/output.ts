@@ -1,4 +1,7 @@
-/** Entries, look-ups and reviews as text. Whatever others may have written is made harmless for a terminal. Pure. */
+/**
+ * Formats entries, lookups and change reviews as text. Escapes untrusted text so that it is safe to print to a
+ * terminal. Pure.
+ */
 import type { EntryReview } from '../../../core/entries/review.ts'
 import type { EntrySummary } from '../../../core/entries/summary.ts'
 import type { ShownEntry } from '../show.ts'
@@ -33,7 +36,7 @@ export function listText(entries: readonly EntrySummary[], now: number, paint: P
   return [paint.dim(head), ...lines].join('\n')
 }
 
-/** `prefix` is what the hub's role names begin with. */
+/** Formats one entry for `plenum show`. `prefix` is the prefix of the hub's role names. */
 export function entryText(entry: ShownEntry, prefix: string, now: number, paint: Paint): string {
   const { kind, id, project, version, writtenAt, writtenBy, reported, copied, fields, problem } = entry
   const by = describeAuthor(prefix, writtenBy, reported)
@@ -45,7 +48,7 @@ export function entryText(entry: ShownEntry, prefix: string, now: number, paint:
     changed && `; changed: ${changed}`,
   ]
   return [
-    `${kind} ${paint.bold(visible(id))}${project === null ? '' : ` of project ${project}`}`,
+    `${kind} ${paint.bold(visible(id))}${project === null ? '' : ` in project ${project}`}`,
     paint.dim(visible(written.join(''))),
     ...(copied === undefined ? [] : [paint.dim(visible(copyText(copied, prefix, now)))]),
     ...table(fields.map(({ name, value, source }) => ['', name, value ?? '********', source])),
@@ -60,25 +63,25 @@ function copyText({ at, writtenBy, reported }: NonNullable<ShownEntry['copied']>
 }
 
 export function lookupText({ kind, id, outcome, message, reason, mend, steps }: ExplainedLookUp, paint: Paint): string {
-  const gets = `Airflow gets ${kind} ${visible(id)} from Vault`
+  const gets = `Airflow can read ${kind} ${visible(id)} from Vault`
   const heads = {
     found: reason === null ? paint.good(gets) : paint.bad(`${gets}, but cannot use it`),
-    unknown: paint.warn(`it is not known whether ${gets}`),
+    unknown: paint.warn(`cannot determine whether ${gets}`),
     'not-found': paint.bad(visible(message ?? '')),
   }
   return [
     heads[outcome],
     ...(reason === null ? [] : [`reason: ${visible(reason)}`]),
-    ...(mend === null ? [] : [`mend:   ${mend.split('\n').map(visible).join('\n        ')}`]),
+    ...(mend === null ? [] : [`fix:    ${mend.split('\n').map(visible).join('\n        ')}`]),
     '',
     ...table(steps.map(({ step, status, text }) => ['', status, step, text])),
     ...(kind === 'connection' && outcome === 'found'
-      ? ['', `checked the lookup, not the login: \`plenum test ${visible(shellQuote(id))}\` connects`]
+      ? ['', `only the lookup was checked; run \`plenum test ${visible(shellQuote(id))}\` to test the login`]
       : []),
   ].join('\n')
 }
 
-/** `change connection warehouse in dev` */
+/** Describes the change in a phrase such as `change connection warehouse in dev`. */
 export function actionText({ action, kind, id, newId, environment }: EntryReview): string {
   return visible(`${action} ${kind} ${id}${newId === undefined ? '' : ` to ${newId}`} in ${environment}`)
 }
@@ -88,12 +91,12 @@ const SIGNS = { added: '+', changed: '~', removed: '-' }
 export function reviewText(review: EntryReview, paint: Paint): string {
   const { follows, fields, files, notes } = review
   return [
-    `${paint.bold(actionText(review))}${follows === 0 ? '' : `, now at version ${follows}`}`,
+    `${paint.bold(actionText(review))}${follows === 0 ? '' : `, currently at version ${follows}`}`,
     ...table(fields.map(({ name, change, place }) => ['', `${SIGNS[change]} ${name}`, change, place ?? ''])),
     ...(fields.some(({ place }) => place !== null) ? [] : files.map((file) => `  edits ${file}`)),
     ...notes.map((note) => paint.warn(`  ! ${visible(note)}`)),
     ...((review.action === 'remove' || review.action === 'rename') && review.kind !== 'secret'
-      ? [paint.dim(`  \`plenum uses ${visible(shellQuote(review.id))}\` shows the DAGs that use it`)]
+      ? [paint.dim(`  run \`plenum uses ${visible(shellQuote(review.id))}\` to see which DAGs use it`)]
       : []),
   ].join('\n')
 }

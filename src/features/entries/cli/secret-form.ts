@@ -1,4 +1,4 @@
-/** Gathers the fields of a new service secret. */
+/** Collects the fields of a new service secret from prompts, a file or standard input. */
 import { problemsOfFields, joinFieldPath } from '../../../hub/index.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -9,28 +9,29 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { AddSecretFlags } from './options.ts'
 
 const FIELD_NAME = /^[\w.-]+$/
-const FIELD_RULE = 'A field name has letters, digits, "_", "." and "-"'
+const FIELD_RULE = 'A field name can contain only letters, digits, "_", "." and "-"'
 
-/** Returns a JSON object. @throws {CommandError} */
+/** Collects the secret's fields and returns them as a JSON object. @throws {CommandError} */
 export async function enterSecret(
   { field: names = [], fromFile }: AddSecretFlags,
   screen: Screen,
   signal: AbortSignal,
 ): Promise<Sensitive<string>> {
-  if (!names.every((name) => FIELD_NAME.test(name))) throw wrongCall('invalid --field: give only its name', FIELD_RULE)
+  if (!names.every((name) => FIELD_NAME.test(name)))
+    throw wrongCall('invalid --field: expected only a field name', FIELD_RULE)
   if (screen.interactive && fromFile === undefined) return askFields(names, screen.io)
   const [name, ...more] = names
-  if (name === undefined) return enterValue('JSON object of the fields', true, screen, signal, fromFile)
+  if (name === undefined) return enterValue('fields as a JSON object', true, screen, signal, fromFile)
   if (more.length > 0)
     throw wrongCall(
-      'a file or standard input is the value of only one --field',
-      'for several fields, leave out --field and give a JSON object',
+      'only one --field can be read from a file or standard input',
+      'to set several fields, omit --field and provide a JSON object',
     )
   const value = await enterValue(name, true, screen, signal, fromFile)
   return value.map((text) => JSON.stringify({ [name]: text }))
 }
 
-/** Without names, it asks for those too. */
+/** Prompts for the value of each field. If `names` is empty, prompts for the field names too. */
 async function askFields(names: readonly string[], io: Io): Promise<Sensitive<string>> {
   const fields = new Map<string, string>()
   const askValue = async (name: string): Promise<void> => {
@@ -45,7 +46,7 @@ async function askFields(names: readonly string[], io: Io): Promise<Sensitive<st
   for (const name of new Set(names)) await askValue(name)
   if (names.length === 0)
     for (;;) {
-      const question = fields.size === 0 ? 'Field name, such as api_key' : 'Next field name (empty to finish)'
+      const question = fields.size === 0 ? 'Field name (such as api_key)' : 'Next field name (leave empty to finish)'
       const name = await askText(question, io, (text) =>
         FIELD_NAME.test(text) || (text === '' && fields.size > 0) ? undefined : FIELD_RULE,
       )

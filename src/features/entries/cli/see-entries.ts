@@ -1,4 +1,4 @@
-/** `plenum list`, `show` and `why`: they change nothing. */
+/** Implements the read-only commands `plenum list`, `show` and `why`. */
 import type { EntryOptions } from '../../../core/entries/find.ts'
 import { listEntries } from '../list.ts'
 import { revealField, showEntry } from '../show.ts'
@@ -14,7 +14,7 @@ import type { ListFlags, ShowFlags, WhyFlags } from './options.ts'
 
 export async function list(options: ListFlags, screen: Screen, find: string | undefined): Promise<number> {
   const entries = await look(options, screen, (hub, how) => listEntries(hub, { ...options, ...how, find }))
-  if (entries.length === 0) screen.say(`no such entries in ${options.environment}`)
+  if (entries.length === 0) screen.say(`no matching entries in ${options.environment}`)
   else screen.print(listText(entries, Date.now(), screen.paint))
   if (entries.some(({ awaitsDeclaration }) => awaitsDeclaration)) screen.say(DECLARE_HINT)
   screen.document({ entries })

@@ -1,4 +1,4 @@
-/** Defines the commands that see and change entries. */
+/** Defines the commands that view and change entries. */
 import { InvalidArgumentError } from 'commander'
 import { defineCommand } from '../../../terminal/command.ts'
 import {
@@ -14,22 +14,23 @@ import {
   WHY_OPTIONS,
 } from './options.ts'
 
-const ID = { '<id>': 'conn_id, variable key or PROJECT/SECRET; connection:ID or variable:ID where both exist' } as const
-const VALUE_HINT = 'a value is never an argument: leave it out to be asked for it, or pipe it to standard input'
+const ID = { '<id>': 'conn_id, variable key or PROJECT/SECRET; use connection:ID or variable:ID if ambiguous' } as const
+const VALUE_HINT =
+  'values cannot be passed as arguments: omit the value to be prompted for it, or pipe it to standard input'
 const see = () => import('./see-entries.ts')
 const change = () => import('./change-entry.ts')
 
 function checkVersion(text: string): number {
   if (/^[1-9]\d{0,14}$/.test(text)) return Number(text)
-  throw new InvalidArgumentError('A version is a number that `plenum history ID` shows.')
+  throw new InvalidArgumentError('Expected a version number, as listed by `plenum history ID`.')
 }
 
 export const LIST_COMMAND = defineCommand({
   name: 'list',
   summary: 'List connections, variables and secrets',
   description:
-    'Lists the entries that you may see: where their values come from, version, age, and what needs somebody. Reads no value.',
-  arguments: { '[text]': 'only ids that have this text' },
+    'Lists the entries that you have access to, with the source of their values, their version and age, and any problems. Does not read secret values.',
+  arguments: { '[text]': 'only entries whose id contains this text' },
   options: LIST_OPTIONS,
   examples: ['plenum list', 'plenum list --problems -e prod', 'plenum list --older-than 90d'],
   run: async (options, screen, { text }) => (await see()).list(options, screen, text),
@@ -49,7 +50,7 @@ export const WHY_COMMAND = defineCommand({
   name: 'why',
   summary: 'Explain why Airflow does or does not find an id',
   description:
-    'Makes one look-up step by step as Airflow does, and says why it fails and what mends it. Exit 1 unless Airflow gets it from Vault.',
+    'Repeats an Airflow lookup step by step, and explains why it fails and how to fix it. Exits with status 1 unless Airflow can read the entry from Vault.',
   arguments: ID,
   options: WHY_OPTIONS,
   examples: ['plenum why warehouse', 'plenum why variable:region --project analytics'],
@@ -60,10 +61,10 @@ export const SET_COMMAND = defineCommand({
   name: 'set',
   summary: 'Change one field of an entry',
   description:
-    'Changes one field in Vault, and in plenum.yaml or the file of env_files that decides it. The value is asked for, or read from a file or standard input; it is never an argument.',
+    'Changes one field in Vault, and in the file that defines it (plenum.yaml or a file in env_files). Prompts for the value, or reads it from a file or standard input. The value cannot be passed as an argument.',
   arguments: {
     ...ID,
-    '[field]': "password, host, extra.KEY, extra, uri, or a form's label such as database; a variable needs none",
+    '[field]': 'password, host, extra.KEY, extra, uri, or a form label such as database; omit for a variable',
   },
   excessHint: VALUE_HINT,
   options: SET_OPTIONS,
@@ -84,10 +85,10 @@ export const ADD_COMMAND = defineCommand({
   commands: [
     defineCommand({
       name: 'connection',
-      summary: 'Add a connection from a form, options, a URI or JSON',
+      summary: 'Add a connection from prompts, options, a URI or JSON',
       description:
-        'Asks for the fields of the connection type that no option gives. Without a terminal and without --type, it reads a URI or JSON from standard input.',
-      arguments: { '<id>': 'its conn_id' },
+        'Prompts for the fields of the connection type that were not passed as options. If there is no terminal and no --type, reads a URI or JSON from standard input.',
+      arguments: { '<id>': 'the connection id (conn_id)' },
       excessHint: VALUE_HINT,
       options: ADD_CONNECTION_OPTIONS,
       examples: [
@@ -103,8 +104,8 @@ export const ADD_COMMAND = defineCommand({
     defineCommand({
       name: 'variable',
       summary: 'Add a variable',
-      description: 'Asks for the value, or reads it from a file or standard input.',
-      arguments: { '<key>': 'its key' },
+      description: 'Prompts for the value, or reads it from a file or standard input.',
+      arguments: { '<key>': 'the variable key' },
       excessHint: VALUE_HINT,
       options: ADD_VARIABLE_OPTIONS,
       examples: ['plenum add variable region --project analytics'],
@@ -114,7 +115,7 @@ export const ADD_COMMAND = defineCommand({
       name: 'secret',
       summary: 'Add a service secret',
       description:
-        "Adds a secret for a project's own services, which get it through `plenum exec`. Asks for its fields and their values. Without a terminal, it reads the value of one --field, or else a JSON object, from standard input.",
+        "Adds a secret for a project's own services, which receive it through `plenum exec`. Prompts for its fields and their values. If there is no terminal, reads standard input as the value of --field, or as a JSON object if --field is not passed.",
       arguments: { '<name>': 'NAME or PROJECT/NAME' },
       excessHint: VALUE_HINT,
       options: ADD_SECRET_OPTIONS,
@@ -132,7 +133,7 @@ export const EDIT_COMMAND = defineCommand({
   name: 'edit',
   summary: 'Edit an entry in your editor',
   description:
-    'Opens the entry as JSON in $VISUAL or $EDITOR. Secrets stand behind placeholders that keep their value. Saves the fields that you change as `set` does.',
+    'Opens the entry as JSON in $VISUAL or $EDITOR. Secrets are shown as placeholders; leave a placeholder unchanged to keep its value. Changed fields are saved in the same way as with `plenum set`.',
   arguments: ID,
   options: CHANGE_OPTIONS,
   examples: ['plenum edit warehouse'],
@@ -141,9 +142,9 @@ export const EDIT_COMMAND = defineCommand({
 
 export const DECLARE_COMMAND = defineCommand({
   name: 'declare',
-  summary: 'Add entries that only Vault has to plenum.yaml',
+  summary: 'Add entries that exist only in Vault to plenum.yaml',
   description:
-    'Declares entries as external, as `plenum add` does. Without an id, declares all that were created in the web UI. Reads and changes no value.',
+    'Declares entries as external, as `plenum add` does. Without an id, declares all entries that were created in the web UI. Does not read or change any values.',
   arguments: { '[id...]': ID['<id>'] },
   options: DECLARE_OPTIONS,
   examples: ['plenum declare -e prod', 'plenum declare warehouse --project analytics'],
@@ -154,7 +155,7 @@ export const HISTORY_COMMAND = defineCommand({
   name: 'history',
   summary: 'Show who changed what',
   description:
-    'Lists the recent changes of the hub, or the versions of one entry: who made each, with which command, and which fields changed. Reads no value.',
+    "Lists the hub's recent changes, or the versions of one entry. Shows who made each change, with which command, and which fields changed. Does not read secret values.",
   arguments: { '[id]': ID['<id>'] },
   options: HISTORY_OPTIONS,
   examples: ['plenum history', 'plenum history warehouse', 'plenum history --since 7d --project analytics -e prod'],
@@ -165,8 +166,8 @@ export const RESTORE_COMMAND = defineCommand({
   name: 'restore',
   summary: 'Restore an older version or a removed entry',
   description:
-    'Writes an older version as a new one, also into the files that decide its fields. Of a removed entry it takes back the deletion, and declares it again.',
-  arguments: { ...ID, '<version>': { help: 'a number of `plenum history`', parse: checkVersion } },
+    'Saves an older version as the newest version, and updates the files that define its fields. For a removed entry, undoes the deletion and restores its declaration.',
+  arguments: { ...ID, '<version>': { help: 'a version number from `plenum history`', parse: checkVersion } },
   options: CHANGE_OPTIONS,
   examples: ['plenum restore warehouse 3'],
   run: async (options, screen, { id, version }) => (await change()).restore(options, screen, id, version),
@@ -176,7 +177,7 @@ export const REMOVE_COMMAND = defineCommand({
   name: 'remove',
   summary: 'Remove an entry',
   description:
-    'Deletes the newest version softly, and takes the entry out of plenum.yaml. `plenum restore` brings both back.',
+    'Soft-deletes the newest version in Vault and removes the entry from plenum.yaml. Run `plenum restore` to undo both.',
   arguments: ID,
   options: CHANGE_OPTIONS,
   examples: ['plenum remove warehouse'],
@@ -186,7 +187,7 @@ export const REMOVE_COMMAND = defineCommand({
 export const RENAME_COMMAND = defineCommand({
   name: 'rename',
   summary: 'Rename an entry',
-  description: 'Renames an entry in plenum.yaml and in Vault. Generated values and older versions move along.',
+  description: 'Renames an entry in plenum.yaml and in Vault. Generated values and older versions are preserved.',
   arguments: { '<old>': ID['<id>'], '<new>': 'the new id' },
   options: CHANGE_OPTIONS,
   examples: ['plenum rename warehouse analytics_warehouse'],

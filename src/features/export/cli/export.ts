@@ -1,4 +1,4 @@
-/** `plenum export`: checks the destination, writes the export, and names what is not in it. */
+/** Implements `plenum export`: checks the destination, writes the export and reports any entries that were omitted. */
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
@@ -19,8 +19,9 @@ export async function exportCommand(
 ): Promise<number> {
   const { project, quoting } = options
   const out = options.out === '-' ? undefined : options.out
-  if (quoting !== undefined && format !== 'dotenv') throw wrongCall('--quoting is only for dotenv', 'leave it out')
-  if (out === '') throw wrongCall('--out is empty', 'name a file')
+  if (quoting !== undefined && format !== 'dotenv')
+    throw wrongCall('--quoting applies only to the dotenv format', 'omit --quoting')
+  if (out === '') throw wrongCall('--out is empty', 'specify a file path')
   const hub = openHub(options, screen, 'unchecked')
   if (out === undefined) checkStdout(options, screen)
   else checkFile(out, options)
@@ -30,40 +31,47 @@ export async function exportCommand(
   const { text, ...report } = result
   const isOk = reportGaps(result, screen, project !== undefined)
   const isComplete = isOk && result.unseenFolders.length === 0
-  // An export in which everything failed must not replace a good one.
+  // Write nothing if every entry failed, so that an empty export cannot replace a good one.
   const isWritten = isOk || result.exported.length > 0
   if (isWritten && out !== undefined) writeExport(out, text, options)
   else if (isWritten) {
-    const clear = text.reveal()
-    screen.verbatim(screen.io.stdout.isTTY === true ? clear.split('\n').map(visible).join('\n') : clear)
+    const plaintext = text.reveal()
+    screen.verbatim(screen.io.stdout.isTTY === true ? plaintext.split('\n').map(visible).join('\n') : plaintext)
   }
   screen.say(isWritten ? summary(result, format, out, isOk) : 'Nothing was exported.')
   if (isWritten && out !== undefined && format !== 'dotenv' && !/\.json$/i.test(out))
-    screen.warn("Airflow's import needs a file name that ends in .json")
+    screen.warn("Airflow's import command requires a file name that ends in .json")
   if (result.serviceSecrets > 0)
-    screen.say(`Not included: ${plural(result.serviceSecrets, 'service secret')}. Use \`plenum env\` for those.`)
+    screen.say(
+      `Not included: ${plural(result.serviceSecrets, 'service secret')}. Use \`plenum env\` to export service secrets.`,
+    )
   screen.document({ format, file: isWritten ? out : undefined, complete: isComplete, ...report })
   return isOk ? 0 : 1
 }
 
 function checkStdout(options: ExportFlags, { io: { stdout }, json }: Screen): void {
-  if (json) throw wrongCall('--json needs --out, because it prints a report instead of the export', 'add --out FILE')
+  if (json)
+    throw wrongCall('--json requires --out, because it prints a report instead of the export', 'pass --out FILE')
   if (stdout.isTTY === true && options.reveal !== true)
-    throw refused('the output is a terminal', 'add --out FILE or use a pipe; --reveal prints the secrets here')
+    throw refused(
+      'refusing to print secrets to a terminal',
+      'pass --out FILE, pipe the output, or pass --reveal to print the secrets anyway',
+    )
   if ('fd' in stdout && typeof stdout.fd === 'number') protectRedirection(stdout.fd, options)
 }
 
-/** Returns whether the export has succeeded. */
+/** Reports omitted entries and folders that could not be listed. Returns whether the export succeeded. */
 function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOneProject: boolean): boolean {
   for (const one of leftOut) {
-    const owner = one.project === undefined ? '' : ` of ${one.project}`
-    screen.fail(`${titleOf(one)}${owner} was left out: ${one.reason}`, one.hint, 'export-incomplete')
+    const owner = one.project === undefined ? '' : ` in project ${one.project}`
+    screen.fail(`${titleOf(one)}${owner} was not exported: ${one.reason}`, one.hint, 'export-incomplete')
   }
   if (unseenFolders.length === 0) return leftOut.length === 0
-  const message = `this login may not see all of ${unseenFolders.join(' and ')}, so entries that plenum.yaml does not declare may be missing`
-  // A project's own people can never list the folders that all projects share.
-  if (isOneProject) screen.warn(message, 'to export such an entry, name its id', 'export-partial-view')
-  else screen.fail(message, 'narrow the export with --project or ids', 'export-incomplete')
+  const message = `your login cannot see everything in ${unseenFolders.join(' and ')}, so entries that are not declared in plenum.yaml may be missing`
+  // For a single project this is only a warning, because project members can never list the folders that all projects
+  // share.
+  if (isOneProject) screen.warn(message, 'to export an undeclared entry, specify its id', 'export-partial-view')
+  else screen.fail(message, 'limit the export with --project, or specify the ids to export', 'export-incomplete')
   return isOneProject && leftOut.length === 0
 }
 

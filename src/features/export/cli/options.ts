@@ -8,7 +8,7 @@ export const EXPORT_OPTIONS = {
   '--allow-tracked': 'allow a file that git tracks or would track',
   '--reveal': { help: 'allow printing the secrets to a terminal', conflicts: ['out'] },
   '--quoting <reader>': {
-    help: 'quote dotenv for one reader (default: for python-dotenv, Compose and shells alike)',
+    help: 'quote dotenv values for one program (default: compatible with python-dotenv, Compose and shells)',
     choices: ['shell', 'compose', 'systemd'],
   },
 } as const

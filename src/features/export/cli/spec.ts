@@ -6,10 +6,10 @@ export const EXPORT_COMMAND = defineCommand({
   name: 'export',
   summary: 'Export connections and variables for Airflow or as dotenv',
   description:
-    'Writes what Airflow gets from Vault, in plaintext: as JSON for `airflow connections import` or `airflow variables import`, or both as AIRFLOW_CONN_* and AIRFLOW_VAR_* lines. An entry that cannot be exported is named, and the exit status is 1. For service secrets, use `plenum env`.',
+    'Writes the values that Airflow reads from Vault, in plaintext. The output is JSON for `airflow connections import` or `airflow variables import`, or a dotenv file of AIRFLOW_CONN_* and AIRFLOW_VAR_* lines. If an entry cannot be exported, reports it and exits with status 1. For service secrets, use `plenum env`.',
   arguments: {
-    '<format>': { help: 'what to write', choices: ['connections', 'variables', 'dotenv'] },
-    '[id...]': 'only these entries',
+    '<format>': { help: 'the export format', choices: ['connections', 'variables', 'dotenv'] },
+    '[id...]': 'export only these entries',
   },
   options: EXPORT_OPTIONS,
   examples: [

@@ -1,6 +1,6 @@
 /**
- * Shows a clean-up: its plan before the question, its result, and the document for `--json`. None of them has a secret
- * value.
+ * Output for a clean-up: the plan shown before confirmation, the result, and the `--json` document. None of it contains
+ * secret values.
  */
 import type { ByHand, FinishOutcome, FinishPlan, LeftPlace } from '../../../sources/clean-up/index.ts'
 import type { ServiceReader } from '../../../sources/read/index.ts'
@@ -14,10 +14,10 @@ interface Extent {
   readonly database?: { readonly label: string } | undefined
 }
 
-/** `.env, 3 rows of PostgreSQL at db.example.com:5432/airflow` */
+/** Describes what a clean-up affects, for example `.env, 3 rows in PostgreSQL at db.example.com:5432/airflow`. */
 export function extentOf({ files, rows, database }: Extent): string {
-  const whose = database === undefined ? '' : ` of ${database.label}`
-  return [...files, ...(rows > 0 ? [`${plural(rows, 'row')}${whose}`] : [])].join(', ')
+  const inDatabase = database === undefined ? '' : ` in ${database.label}`
+  return [...files, ...(rows > 0 ? [`${plural(rows, 'row')}${inDatabase}`] : [])].join(', ')
 }
 
 export function tellFinishPlan({ files, rows, byHand, left }: FinishPlan, screen: Screen): void {
@@ -26,14 +26,14 @@ export function tellFinishPlan({ files, rows, byHand, left }: FinishPlan, screen
     for (const note of notes) screen.warn(note)
   }
   if (rows.length > 0) {
-    screen.print(`${plural(rows.length, 'row')} of the database:`)
+    screen.print(`${plural(rows.length, 'row')} in the database:`)
     const listed = rows.slice(0, MAX_ROWS).map(({ kind, id }) => [`  - ${kind}`, id])
     screen.print(table(listed, { minWidths: ['  - connection'.length] }).join('\n'))
     if (rows.length > MAX_ROWS) screen.print(`  and ${rows.length - MAX_ROWS} more`)
   }
   const stuck = left
     .filter(({ reason }) => reason !== 'still-read')
-    .map(({ kind, id, where, text }) => [`! ${kind}`, `${id}  left in ${where}: ${text}`])
+    .map(({ kind, id, where, text }) => [`! ${kind}`, `${id}  not removed from ${where}: ${text}`])
   for (const line of table(stuck, { minWidths: ['! connection'.length] })) screen.insist(line)
   tellStillRead(
     left.filter(({ reason }) => reason === 'still-read'),
@@ -46,24 +46,25 @@ const MAX_ROWS = 40
 
 function tellStillRead(places: readonly LeftPlace[], screen: Screen): void {
   if (places.length === 0) return
-  screen.print('left where it is, because the program that reads it does not read Vault:')
+  screen.print('not removed, because the programs that use these values do not read Vault:')
   const rows = places.slice(0, MAX_ROWS).map(({ name = '', where, text }) => [`  = ${name}`, `${where}: ${text}`])
   screen.print(table(rows).join('\n'))
   if (places.length > MAX_ROWS) screen.print(`  and ${places.length - MAX_ROWS} more`)
-  screen.print('  once its program reads Vault, --moved NAME removes it as well')
+  screen.print('  once a program reads Vault, pass --moved NAME to remove its value too')
 }
 
 /**
- * Warns if no service tells Airflow to ask Vault, which is why its connections and variables stay.
+ * Warns if no compose service configures Airflow's secrets backend, which is why its connections and variables are not
+ * removed.
  */
 export function warnOfAirflow(services: readonly ServiceReader[], screen: Screen): void {
   const airflow = services.filter(({ mayRunAirflow, variables }) => mayRunAirflow && variables.some(isForAirflow))
-  const isTold = airflow.some(({ variables }) => variables.some(({ name }) => name === 'AIRFLOW__SECRETS__BACKEND'))
-  if (airflow.length === 0 || isTold) return
+  const hasBackend = airflow.some(({ variables }) => variables.some(({ name }) => name === 'AIRFLOW__SECRETS__BACKEND'))
+  if (airflow.length === 0 || hasBackend) return
   const names = new Set(airflow.map(({ name }) => name))
   screen.warn(
-    `no service sets AIRFLOW__SECRETS__BACKEND: does Airflow (${[...names].join(', ')}) ask Vault yet?`,
-    '`plenum airflow config compose` prints the settings; give them to Airflow first, and check with `plenum verify --airflow`',
+    `no service sets AIRFLOW__SECRETS__BACKEND, so Airflow (${[...names].join(', ')}) may not read Vault yet`,
+    'first apply the settings from `plenum airflow config compose`, then check them with `plenum verify --airflow`',
   )
 }
 
@@ -72,12 +73,12 @@ function isForAirflow({ name }: ServiceReader['variables'][number]): boolean {
 }
 
 function byHandText({ where, ids, text }: ByHand): string {
-  return `! by hand: ${where.join(', ')} (${ids.slice(0, 5).join(', ')}${ids.length > 5 ? ', …' : ''}): ${text}`
+  return `! manual step: ${where.join(', ')} (${ids.slice(0, 5).join(', ')}${ids.length > 5 ? ', …' : ''}): ${text}`
 }
 
 export function tellOutcome(outcome: FinishOutcome, screen: Screen): void {
   screen.say(`cleaned up: ${extentOf(outcome) || 'nothing was left to remove'}`)
-  screen.say(`\`--undo ${outcome.id}\` puts it back; the record lies in Vault`)
+  screen.say(`to undo the clean-up, pass \`--undo ${outcome.id}\` (the undo record is stored in Vault)`)
   for (const { where, text } of outcome.left) screen.insist(`x ${where}: ${text}`)
 }
 

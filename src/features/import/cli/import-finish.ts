@@ -1,6 +1,6 @@
 /**
- * `plenum import SOURCE --finish`: removes from the source what an import has brought into Vault. Shows first what
- * would change, without any value, and asks.
+ * Implements `plenum import SOURCE --finish`, which removes imported values from their source. First shows what would
+ * change, without secret values, and asks for confirmation.
  */
 import type { FinishOutcome, FinishPlan, UndoIndex } from '../../../sources/clean-up/index.ts'
 import { cleanUp, type CleanUpEvent, type CleanUpQuestion, isCleanedUp } from '../clean-up.ts'
@@ -43,7 +43,7 @@ export async function finishCommand(
 function tell(event: CleanUpEvent, screen: Screen): void {
   switch (event.kind) {
     case 'interrupted':
-      if (event.isOwn) screen.say(`an earlier clean-up ended in the middle: ${extentOf(event.index)}`)
+      if (event.isOwn) screen.say(`an earlier clean-up was interrupted: ${extentOf(event.index)}`)
       else tellOthers(event.index, screen)
       return
     case 'continued':
@@ -55,21 +55,24 @@ function tell(event: CleanUpEvent, screen: Screen): void {
   }
 }
 
-/** The interrupted clean-up is about another source or database. Only a call for that one can finish it. */
+/**
+ * Warns about an interrupted clean-up of another source or database, which can be resumed only by running the command
+ * for that source.
+ */
 function tellOthers({ id, source, database }: UndoIndex, screen: Screen): void {
-  const whose = database === undefined ? '' : `, ${database.label},`
+  const databaseLabel = database === undefined ? '' : `, ${database.label},`
   screen.warn(
-    `a clean-up of ${source}${whose} ended in the middle (${id})`,
-    `\`plenum import ${source} --finish\` goes on with it, --undo ${id} takes it back`,
+    `a clean-up of ${source}${databaseLabel} was interrupted (${id})`,
+    `run \`plenum import ${source} --finish\` to resume it, or pass --undo ${id} to undo it`,
   )
 }
 
 function whatIsAsked(question: CleanUpQuestion): string {
-  if (question.kind === 'continue') return `go on with the clean-up ${question.id}`
+  if (question.kind === 'continue') return `resume the clean-up ${question.id}`
   const { rows, files } = question.plan
   return [
     ...(files.length > 0 ? [`edit ${files.map((file) => file.shown).join(', ')}`] : []),
-    ...(rows.length > 0 ? [`change ${plural(rows.length, 'row')} of the database`] : []),
+    ...(rows.length > 0 ? [`change ${plural(rows.length, 'row')} in the database`] : []),
   ].join(' and ')
 }
 

@@ -1,6 +1,6 @@
 /**
- * `plenum import SOURCE --undo`: puts back what `--finish` removed, and deletes its undo record. `--list` shows all
- * records, `--forget` deletes one without putting anything back. No secret value is shown.
+ * Implements `plenum import SOURCE --undo`, which restores what `--finish` removed and deletes its undo record.
+ * `--list` shows all undo records, and `--forget` deletes one without restoring anything. No secret values are shown.
  */
 import type { UndoListed, UndoState } from '../../../sources/clean-up/index.ts'
 import { openImportHub, requireImported } from '../import-hub.ts'
@@ -39,13 +39,13 @@ interface Run {
 }
 
 const STATES: Readonly<Record<UndoState, string>> = {
-  prepared: 'ended in the middle',
-  done: 'can be put back',
-  undone: 'was put back',
+  prepared: 'interrupted',
+  done: 'can be undone',
+  undone: 'undone',
 }
 
 function tellRecords(listed: readonly UndoListed[], screen: Screen): number {
-  if (listed.length === 0) screen.say('there is no record of a clean-up')
+  if (listed.length === 0) screen.say('no undo records found')
   const rows = listed.map((one) =>
     one.kind === 'incomplete'
       ? [one.id, '', '', 'nothing was changed', 'incomplete']
@@ -56,14 +56,14 @@ function tellRecords(listed: readonly UndoListed[], screen: Screen): number {
     records: listed.map((one) => {
       if (one.kind === 'incomplete') return { id: one.id, state: one.kind }
       const { id, createdAt, source, rows: changed, database, files, state } = one.index
-      const whose = database === undefined ? {} : { database: database.label }
-      return { id, createdAt: new Date(createdAt).toISOString(), source, rows: changed, ...whose, files, state }
+      const databaseField = database === undefined ? {} : { database: database.label }
+      return { id, createdAt: new Date(createdAt).toISOString(), source, rows: changed, ...databaseField, files, state }
     }),
   })
   return 0
 }
 
-/** `2026-11-28 09:45Z` */
+/** Formats a time as `2026-11-28 09:45Z`. */
 function dateOf(time: number): string {
   return new Date(time)
     .toISOString()
@@ -79,21 +79,21 @@ async function undo({ hub, source, paths, options, screen, signal }: Run): Promi
     options,
     observer: screen,
     signal,
-    approve: (index) => approve(`put back what ${index.id} removed (${extentOf(index)})`),
+    approve: (index) => approve(`restore what the clean-up ${index.id} removed (${extentOf(index)})`),
   })
   if (outcome === undefined) return options.dryRun === true ? 0 : 1
-  for (const { shown: file, names } of outcome.files) screen.say(`put back in ${file}: ${names.join(', ')}`)
-  if (outcome.rows.length > 0) screen.say(`put back ${plural(outcome.rows.length, 'row')} of the database`)
+  for (const { shown: file, names } of outcome.files) screen.say(`restored in ${file}: ${names.join(', ')}`)
+  if (outcome.rows.length > 0) screen.say(`restored ${plural(outcome.rows.length, 'row')} in the database`)
   for (const { where, text } of outcome.left) screen.insist(`x ${where}: ${text}`)
   if (outcome.left.length > 0)
     screen.insist(
-      'The record is kept. Revert the later edits at these places and run --undo again, or print a value with `plenum show ID --reveal FIELD`.',
+      'The undo record was kept. Revert the later edits at these locations and run --undo again, or print a value with `plenum show ID --reveal FIELD`.',
     )
   screen.document(outcome)
   return outcome.left.length === 0 ? 0 : 1
 }
 
-/** Asks, except in a dry run, which only says what would be done. */
+/** Returns a function that asks for confirmation. In a dry run, the function only prints what would be done. */
 function maySay(options: ImportOptions, screen: Screen): (what: string) => Promise<boolean> {
   return async (what) => {
     if (options.dryRun !== true && (await confirmOrFail(what, options, screen))) return true
@@ -110,12 +110,12 @@ async function forget({ hub, options, screen, signal }: Run, id: string): Promis
     signal,
     isDryRun: options.dryRun === true,
     approve(one) {
-      const held = one.kind === 'record' ? extentOf(one.index) : 'pieces of a record'
-      return approve(`forget ${id} (${held}), so that nobody can put it back`)
+      const held = one.kind === 'record' ? extentOf(one.index) : 'incomplete record'
+      return approve(`permanently delete the undo record ${id} (${held})`)
     },
   })
   if (!isForgotten) return options.dryRun === true ? 0 : 1
-  screen.say(`forgot ${id}`)
+  screen.say(`deleted the undo record ${id}`)
   screen.document({ forgotten: id })
   return 0
 }

@@ -1,7 +1,7 @@
 /**
- * `plenum import SOURCE`: reads a source, shows the plan, asks, writes everything to Vault and plenum.yaml, and proves
- * that it arrived. `--check` only does the last part. `--finish` and `--undo` are in `import-finish.ts` and
- * `import-undo.ts`.
+ * Implements `plenum import SOURCE`: reads a source, shows the plan, asks for confirmation, writes to Vault and
+ * plenum.yaml, and verifies the result. `--check` runs only the verification. `--finish` and `--undo` are in
+ * `import-finish.ts` and `import-undo.ts`.
  */
 import type { ImportReport } from '../../../sources/read/index.ts'
 import { NOTHING_DONE } from '../../../core/apply/result.ts'
@@ -47,12 +47,13 @@ export async function importCommand(
     const report = tellSelection(opened, options, screen)
     const run: Run = { opened, report, options, screen, signal }
     if (opened.selection.entries.length === 0) {
-      // A file is empty after its clean-up. An empty pipe more likely comes from a wrong namespace or filter.
+      // A file with no entries is normal after a clean-up. Piped input with no entries more likely means a wrong
+      // namespace or filter.
       const isFailure = mode === 'check' && opened.files.some(isPipe)
       if (isFailure)
         screen.fail(
           'nothing was checked: the input has no entries',
-          'check the command before the pipe, and its namespace',
+          'check the command that produces the piped input, including its namespace',
         )
       else screen.say(mode === 'check' ? 'nothing to import, so nothing was checked' : 'nothing to import')
       return conclude(run, undefined, !isFailure)
@@ -62,12 +63,12 @@ export async function importCommand(
 }
 
 async function readPipe({ io }: Screen): Promise<Sensitive<Buffer>> {
-  if (io.stdin.isTTY === true) throw wrongCall('`-` reads a pipe, and standard input is a terminal')
+  if (io.stdin.isTTY === true) throw wrongCall('`-` requires piped input, but standard input is a terminal')
   const text = await interruptible((signal) => readValueFile(STANDARD_INPUT, io, signal))
   return text.map((all) => Buffer.from(`${all}\n`))
 }
 
-/** What the steps of one call share, after its source was read. */
+/** The state shared by the steps of one command, after its source has been read. */
 interface Run {
   readonly opened: OpenedImport
   readonly report: ImportReport
@@ -132,8 +133,8 @@ function conclude(
   const { errors } = report.counts
   if (errors > 0)
     screen.fail(
-      `${plural(errors, 'object')} of the source could not be read or were refused`,
-      'the report says which and why; everything else went on',
+      `${plural(errors, 'entry', 'entries')} in the source could not be read or failed validation`,
+      'see the report for details; the other entries were processed normally',
     )
   return errors === 0 && (outcome === undefined ? isWanted : isImported(outcome)) ? 0 : 1
 }

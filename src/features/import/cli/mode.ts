@@ -1,10 +1,10 @@
-/** Finds out which of its four jobs `plenum import` has to do, and refuses options that contradict each other. */
+/** Determines which of its four modes `plenum import` runs in, and rejects conflicting options. */
 import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import type { ImportOptions } from '../options.ts'
 
 export type ImportMode = 'import' | 'check' | 'finish' | 'undo'
 
-/** @throws {CommandError} for two modes at once, or an option that belongs to another mode. */
+/** @throws {CommandError} if two modes are selected, or an option belongs to another mode. */
 export function modeOf({ check, finish, moved, undo, list, forget, restored }: ImportOptions): ImportMode {
   if (undo === undefined && (list === true || forget !== undefined))
     throw belongsTo(list === true ? 'list' : 'forget', 'undo')
@@ -21,9 +21,9 @@ export function modeOf({ check, finish, moved, undo, list, forget, restored }: I
 }
 
 function belongsTo(one: string, other: string): CommandError {
-  return wrongCall(`--${one} belongs to --${other}`, `write --${other} before it`)
+  return wrongCall(`--${one} requires --${other}`, `add --${other} to the command`)
 }
 
 function twoThings(one: string, other: string): CommandError {
-  return wrongCall(`--${one} and --${other} are two different things`, 'do one after the other')
+  return wrongCall(`--${one} cannot be used with --${other}`, 'run the command separately for each option')
 }

@@ -1,4 +1,7 @@
-/** The report of an import: on the screen, as the document of `--json`, and as a file. It has no secret value. */
+/**
+ * Outputs an import's report to the terminal, as the `--json` document or to a file. The report contains no secret
+ * values.
+ */
 import { extname } from 'node:path'
 import { type ImportReport, importReport, renderReport, renderReportMarkdown } from '../../../sources/read/index.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
@@ -10,7 +13,7 @@ import type { ImportOutcome } from '../outcome.ts'
 import { proofSummary } from './outcome.ts'
 import type { OpenedImport } from '../opened-import.ts'
 
-/** Shows the report. `--check` imports nothing, so it only shows what could not be read from the source. */
+/** Prints the report. With `--check`, which imports nothing, prints only the errors from reading the source. */
 export function tellSelection(
   { readings, selection }: OpenedImport,
   { all = false, check = false }: ImportOptions,
@@ -37,12 +40,15 @@ const WRITERS: Readonly<Record<string, Writer>> = {
 }
 
 /**
- * Checks the name of the report file before anything is read, so that a wrong one does not make a whole import fail at
- * its end. @throws {CommandError}
+ * Validates the report's file extension before anything is read, so that an import does not fail at the very end.
+ * @throws {CommandError}
  */
 export function checkReportFile({ report }: ImportOptions): void {
   if (report === undefined || WRITERS[extname(report)] !== undefined) return
-  throw wrongCall(`--report ${report} has an ending that is no form of a report`, 'end it in .json, .md or .txt')
+  throw wrongCall(
+    `--report ${report} has an unsupported file extension`,
+    'use a file name that ends in .json, .md or .txt',
+  )
 }
 
 export function writeReport(
@@ -56,12 +62,12 @@ export function writeReport(
   const writer = file === undefined ? undefined : WRITERS[extname(file)]
   if (file === undefined || writer === undefined) return
   writePublicFile(file, writer(report, outcome))
-  screen.say(`report in ${shown(file)}`)
+  screen.say(`report written to ${shown(file)}`)
 }
 
 function importDocument(report: ImportReport, outcome: ImportOutcome | undefined): unknown {
   if (outcome === undefined) return { ...report, outcome: null }
-  // Programs read this field under the name `application`.
+  // The published JSON name of this field is `application`.
   const { applied: application, ...rest } = outcome
   return { ...report, outcome: { application, ...rest } }
 }
@@ -71,7 +77,7 @@ function conclusion(outcome: ImportOutcome | undefined): string {
   const { notDone } = outcome.applied
   const lines = [
     ...notDone.map(({ address, text }) => `- not imported: ${address}: ${text}`),
-    ...outcome.leftAlone.map(({ address, text }) => `- left alone: ${address}: ${text}`),
+    ...outcome.leftAlone.map(({ address, text }) => `- not changed: ${address}: ${text}`),
     ...outcome.proof.flatMap(({ kind, id, outcome: one }) =>
       one.kind === 'equal' ? [] : [`- ${one.kind}: ${kind}:${id}`],
     ),

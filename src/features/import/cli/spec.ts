@@ -7,51 +7,51 @@ import type { ImportOptions, ImportSource } from '../options.ts'
 
 const SELECTION = {
   '--only <pattern>': {
-    help: 'import only what matches: an id with * and ?, or kind:pattern (variable:report_*)',
+    help: 'import only ids that match (with * and ?), or kind:pattern such as variable:report_*',
     repeat: true,
   },
-  '--except <pattern>': { help: 'leave out what matches', repeat: true },
+  '--except <pattern>': { help: 'skip entries that match this pattern', repeat: true },
   ...PROJECT_RULES,
-  '--with-defaults': "also import Airflow's own default connections that nobody has edited",
-  '--open-teams': 'no warning that tasks of every team can read what belongs to one team in Airflow',
+  '--with-defaults': "also import Airflow's unmodified default connections",
+  '--open-teams': "do not warn that one team's Airflow entries become readable by all teams",
   '--names <how>': {
-    help: 'what becomes of environment variables that are not Airflow objects',
+    help: 'how to import environment variables other than AIRFLOW_CONN_* and AIRFLOW_VAR_*',
     choices: ['secrets', 'variables', 'none'],
     default: 'secrets',
   },
   '--class <class>': {
-    help: 'which of these variables: secret, configuration, unknown (default: secret)',
+    help: 'class of environment variables to import: secret (default), configuration or unknown',
     repeat: true,
   },
   '--spelling <case>': {
-    help: 'case of ids from names of environment variables, if no source, DAG or plenum.yaml shows it',
+    help: 'case for ids from environment variables, unless a source, DAG or plenum.yaml shows it',
     choices: ['lower', 'upper'],
     default: 'lower',
   },
-  '--prefer <source>': 'source to use if two have different values for one id',
+  '--prefer <source>': 'source to use when two sources have different values for an id',
 } as const
 
 const DOING = {
-  '--dry-run': 'show what would be done and stop',
+  '--dry-run': 'show the plan without changing anything',
   ...YES,
   '--overwrite': 'also overwrite entries in Vault that differ from the source',
-  '--check': 'only read everything back as its reader does, and compare it with the source',
+  '--check': "only read the entries back with their clients' roles and compare them with the source",
   ...KUBECTL,
   '--kubectl': "read back as Airflow's service accounts, with tokens from kubectl's current context",
   '--finish [how]': {
-    help: 'after a proven move: remove what is left in the source (blank, or remove)',
+    help: 'remove verified values from the source: blank or remove them',
     choices: ['blank', 'remove'],
     preset: 'blank',
   },
   '--moved <name>': {
-    help: 'with --finish: also remove a variable whose program now reads Vault; with * and ?',
+    help: 'with --finish: also remove a variable whose program now reads Vault (supports * and ?)',
     repeat: true,
   },
-  '--undo [id]': { help: 'put back what --finish removed (default: the last one)', preset: 'last' },
-  '--list': 'with --undo: show the records of what --finish removed',
-  '--forget <id>': 'with --undo: remove such a record for good',
-  '--restored': 'with --undo: the database is the same one, moved or restored since',
-  '--report <file>': 'write the report too: .json, .md or .txt',
+  '--undo [id]': { help: 'restore what --finish removed (default: the latest clean-up)', preset: 'last' },
+  '--list': 'with --undo: list the undo records',
+  '--forget <id>': 'with --undo: permanently delete this undo record',
+  '--restored': 'with --undo: confirm that this is the same database, after a move or restore',
+  '--report <file>': 'also write the report to a .json, .md or .txt file',
   '--out <file>': 'write the declarations to this file instead of plenum.yaml',
   '--name <hub>': 'name of the hub, for a new plenum.yaml',
   '--airflow-version <version>': { help: 'version of Airflow, for a new plenum.yaml', parse: parseVersion },
@@ -59,13 +59,13 @@ const DOING = {
     help: 'version of apache-airflow-providers-hashicorp, for a new plenum.yaml',
     parse: parseVersion,
   },
-  '--port <port>': { help: 'port of the embedded server, if it has to be started for this', parse: parsePort },
-  '--all': 'show every line of a long list',
+  '--port <port>': { help: 'port for the embedded server, if it must be started', parse: parsePort },
+  '--all': 'do not truncate long lists',
 } as const
 
 const WHAT = {
   '--what <objects>': {
-    help: 'content of exported files that do not show it themselves',
+    help: 'what the export files contain, if it cannot be detected',
     choices: ['connections', 'variables'],
   },
 } as const
@@ -78,10 +78,10 @@ const runImport = async (source: ImportSource, options: ImportOptions, screen: S
 const SOURCES = [
   defineCommand({
     name: 'folder',
-    summary: 'Import from every source at the top of a folder',
+    summary: 'Import from all sources at the top level of a folder',
     description:
-      'Looks into a folder for what the other sources read, and imports all of it together: airflow.cfg or airflow.db (there or in airflow/), .env files, the compose file with its override, Dockerfiles, devcontainer.json, connections.json and variables.json (or yaml, env), airflow_settings.yaml, values.yaml. Of .env.dev and .env.prod it reads the one that -e names.',
-    arguments: { '[dir]': { help: 'the folder', default: '.' } },
+      'Finds and imports all supported sources in a folder: airflow.cfg or airflow.db (also in airflow/), .env files, the compose file and its override, Dockerfiles, devcontainer.json, connections.json and variables.json (or .yaml or .env), airflow_settings.yaml and values.yaml. If there are files such as .env.dev and .env.prod, reads the one that matches -e.',
+    arguments: { '[dir]': { help: 'the folder to import from', default: '.' } },
     options: { ...WHAT, ...COMMON },
     examples: ['plenum import folder ~/airflow', 'plenum import folder ./hub --hub ./hub --dry-run'],
     run: (options, screen, { dir }) => runImport('folder', options, screen, [dir]),
@@ -90,7 +90,7 @@ const SOURCES = [
     name: 'airflow-db',
     summary: "Import from Airflow's metadata database",
     description:
-      "Reads the tables connection and variable of Airflow 2.7 to 3.3 on PostgreSQL, MySQL or MariaDB, or SQLite, with a role that may only read. A row that cannot be decrypted is reported and the rest goes on. Airflow's environment, airflow.cfg and _CMD settings say where it is and with which keys; or give them yourself.",
+      "Reads the connection and variable tables of Airflow 2.7 to 3.3 on PostgreSQL, MySQL, MariaDB or SQLite. Needs only read access. Rows that cannot be decrypted are reported and skipped. The database URL and Fernet keys are taken from Airflow's environment, airflow.cfg and _CMD settings, unless you specify them.",
     options: { ...DATABASE, ...COMMON },
     examples: [
       'plenum import airflow-db --airflow-home ~/airflow',
@@ -103,7 +103,7 @@ const SOURCES = [
     name: 'env-file',
     summary: 'Import from .env files',
     description:
-      'Reads .env files as python-dotenv does, executing nothing. AIRFLOW_CONN_* and AIRFLOW_VAR_* become connections and variables; other names are classified as secret, configuration or unknown, and those of the wanted classes become secrets of a project or variables.',
+      'Parses .env files as python-dotenv does, without executing anything. AIRFLOW_CONN_* and AIRFLOW_VAR_* become connections and variables. Other names are classified as secret, configuration or unknown, and those in the classes selected with --class are imported as service secrets or variables.',
     arguments: { '<file...>': '.env files' },
     options: COMMON,
     examples: [
@@ -116,8 +116,8 @@ const SOURCES = [
     name: 'compose',
     summary: 'Import from compose files, Dockerfiles and devcontainer.json',
     description:
-      'Reads compose files as docker compose does: several in the order of its -f, environment, env_file, ${X:-default}, secrets, anchors and merges, extends and include. Also ENV and ARG of Dockerfiles, and the environment of devcontainer.json. Nothing is executed.',
-    arguments: { '<file...>': 'compose files in the order of -f, Dockerfiles, devcontainer.json' },
+      'Reads compose files as docker compose does, merging multiple files in order. Supports environment, env_file, ${X:-default}, secrets, YAML anchors and merges, extends and include. Also reads ENV and ARG in Dockerfiles, and the environment in devcontainer.json. Nothing is executed.',
+    arguments: { '<file...>': 'compose files (ordered as for -f), Dockerfiles or devcontainer.json' },
     options: COMMON,
     examples: [
       'plenum import compose docker-compose.yml',
@@ -129,7 +129,7 @@ const SOURCES = [
     name: 'airflow-export',
     summary: "Import files exported by Airflow's CLI",
     description:
-      'Reads exports as JSON, YAML or lines of id=URI, and reports for each object what its format has lost. Files that people wrote for `airflow connections import` are read, too. Plenum sees from its content and its name what a file holds; if that is not clear, give --what.',
+      'Reads exports in JSON, YAML or id=URI format, and reports any information that each entry lost in that format. Also reads hand-written files for `airflow connections import`. Plenum detects from the name and contents of a file whether it contains connections or variables. If it cannot, pass --what.',
     arguments: { '<file...>': 'exported files' },
     options: { ...WHAT, ...COMMON },
     examples: [
@@ -142,7 +142,7 @@ const SOURCES = [
     name: 'airflow-settings',
     summary: "Import the Astro CLI's airflow_settings.yaml",
     description:
-      'Reads connections and variables of airflow_settings.yaml, with the long names of its fields and the short ones. Pools are no secrets and stay there.',
+      'Reads the connections and variables in airflow_settings.yaml. Supports both the long and the short field names. Pools are not secrets and are not imported.',
     arguments: { '<file...>': 'airflow_settings.yaml' },
     options: COMMON,
     examples: ['plenum import airflow-settings airflow_settings.yaml'],
@@ -152,8 +152,8 @@ const SOURCES = [
     name: 'helm',
     summary: 'Import from Helm values and Kubernetes Secrets',
     description:
-      "Reads the values of Airflow's official chart and of the User-Community one, later files over earlier ones, and Kubernetes manifests: Secrets, and the output of `helm template` and `kubectl get -o yaml`. A file that is encrypted with SOPS is decrypted in memory by your own sops. Nothing is rendered, and no cluster is contacted.",
-    arguments: { '<file...>': 'values files in the order of --values, and manifests; - is standard input' },
+      "Reads values files for Airflow's official chart and the User-Community chart, with later files overriding earlier ones. Also reads Kubernetes manifests: Secrets, and the output of `helm template` and `kubectl get -o yaml`. Files encrypted with SOPS are decrypted in memory using your installed sops. Does not render templates or contact a cluster.",
+    arguments: { '<file...>': 'values files (ordered as for --values) and manifests; - for standard input' },
     options: COMMON,
     examples: [
       'plenum import helm values.yaml values-prod.yaml --dry-run',
@@ -165,19 +165,22 @@ const SOURCES = [
     name: 'vault',
     summary: 'Import from another Vault, mount or path',
     description:
-      'Reads a KV engine, version 1 or 2, of this Vault or another one. With --with-versions it also imports every older version that still exists, oldest first.',
+      'Reads a KV version 1 or 2 engine in this Vault or another one. With --with-versions, also imports every older version that still exists, oldest first.',
     options: {
-      '--from-address <url>': 'the other Vault (default: this one)',
-      '--from-token-file <file>': { help: 'file with a token of the other Vault', env: 'PLENUM_IMPORT_TOKEN_FILE' },
-      '--from-ca-cert <file>': 'PEM file with the CA of the other Vault',
-      '--from-namespace <name>': 'namespace of the other Vault',
+      '--from-address <url>': "address of the source Vault (default: the hub's Vault)",
+      '--from-token-file <file>': {
+        help: 'file containing a token for the source Vault',
+        env: 'PLENUM_IMPORT_TOKEN_FILE',
+      },
+      '--from-ca-cert <file>': "PEM file with the source Vault's CA certificate",
+      '--from-namespace <name>': 'namespace in the source Vault',
       '--mount <path>': { help: 'mount to read', default: 'secret' },
-      '--kv-version <n>': { help: 'KV version of that mount', choices: ['1', '2'], default: '2' },
-      '--prefix <path>': { help: 'folder to read; all of the mount when left out', default: '' },
-      '--connections-path <path>': { help: 'folder of connections in it', default: 'airflow/connections' },
-      '--variables-path <path>': { help: 'folder of variables in it', default: 'airflow/variables' },
-      '--projects-path <path>': { help: "folder of the projects' secrets in it", default: 'projects' },
-      '--with-versions': 'also import the older versions',
+      '--kv-version <n>': { help: 'KV version of the source mount', choices: ['1', '2'], default: '2' },
+      '--prefix <path>': { help: 'folder to read; omit to read the whole mount', default: '' },
+      '--connections-path <path>': { help: 'source folder that contains connections', default: 'airflow/connections' },
+      '--variables-path <path>': { help: 'source folder that contains variables', default: 'airflow/variables' },
+      '--projects-path <path>': { help: 'source folder that contains service secrets', default: 'projects' },
+      '--with-versions': 'also import older versions',
       ...COMMON,
     },
     examples: [
@@ -192,7 +195,7 @@ export const IMPORT_COMMAND = defineCommand({
   name: 'import',
   summary: "Import secrets from files, Airflow's database or another Vault",
   description:
-    'Reads a source and changes nothing in it, shows the plan, and when it is accepted writes the values to Vault and the declarations to plenum.yaml; then reads every object back as its reader does and compares it field by field. Run again it finishes what was interrupted. No secret touches the disk on the way.',
+    'Reads a source without changing it, and shows a plan. After you confirm, writes the values to Vault and the declarations to plenum.yaml. Then reads each entry back with the role that will use it, and compares every field with the source. Run the command again to resume an interrupted import. No secrets are written to disk along the way.',
   examples: [
     'plenum import airflow-db --airflow-home ~/airflow',
     'plenum import env-file .env --check',

@@ -1,4 +1,6 @@
-/** `plenum init`: asks where a new hub may be a mistake, creates it, and prints the next steps. */
+/**
+ * `plenum init`: creates a hub and prints the next steps. Asks for confirmation first if a new hub may be a mistake.
+ */
 import { existsSync, lstatSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { CommandError } from '../../../base/findings/failure.ts'
@@ -16,8 +18,8 @@ type Options = GlobalOptions & InitOptions & Pick<AttachOptions, 'newStore'> & {
 
 const NEXT_STEPS = [
   ['plenum add connection mydb', 'store a connection in Vault'],
-  ['plenum test mydb', 'check that it connects'],
-  ['plenum run -- airflow standalone', 'start Airflow with it'],
+  ['plenum test mydb', 'test the connection'],
+  ['plenum run -- airflow standalone', 'start Airflow with this hub'],
 ]
 
 const ADOPT = '`plenum adopt` moves the connections and variables of an existing project into Vault'
@@ -40,7 +42,9 @@ export async function init(options: Options, screen: Screen): Promise<number> {
   screen.say(indented(rows))
   if (outerHub !== undefined) screen.say(`commands in this folder now use the new hub, not ${shown(outerHub)}`)
   if (earlierStore !== undefined)
-    screen.say(`the values of an earlier hub in this folder still exist: to use them, set  store: ${earlierStore}`)
+    screen.say(
+      `the store of an earlier hub in this folder still exists: to use its values, set \`store: ${earlierStore}\` in plenum.yaml`,
+    )
   if (existing !== 'none') screen.say(ADOPT)
   const enter = folder === process.cwd() ? [] : [[`cd ${shown(folder)}`]]
   screen.say(`\nnext steps:\n${indented([...enter, ...NEXT_STEPS])}`)
@@ -56,14 +60,18 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
     declined: 'nothing was changed',
     reset: `${options.environment} will start with an empty store`,
     moved: `moved the store to ${store}`,
-    shared: `this folder now uses the store in ${store}; \`plenum up\` writes Airflow's settings for it`,
+    shared: `this folder now uses the store in ${store}; run \`plenum up\` to write Airflow's settings`,
   }
   screen.say(messages[attached.outcome])
   screen.document({ created: false, file: found.file, ...attached })
   return attached.outcome === 'declined' ? 1 : 0
 }
 
-/** --yes is not enough: a stranger's set-up script would have it. @throws {CommandError} */
+/**
+ * Asks whether this folder may use another folder's store. --yes does not count as consent, because an untrusted setup
+ * script would pass it.
+ * @throws {CommandError}
+ */
 async function mayShare(problem: string, { trust }: Options, screen: Screen): Promise<boolean> {
   if (trust === true) return true
   if (!screen.interactive)
@@ -74,13 +82,19 @@ async function mayShare(problem: string, { trust }: Options, screen: Screen): Pr
   return confirmed('Let this folder read and change the secrets in that store?', screen.io)
 }
 
-/** @throws {CommandError} if a confirmation is needed and there is no terminal */
+/**
+ * Returns whether to create the hub, asking for confirmation inside another hub or an existing Airflow project.
+ * @throws {CommandError} if confirmation is needed and there is no terminal
+ */
 async function isWanted({ outerHub, existing }: HubDraft, { yes }: Options, screen: Screen): Promise<boolean> {
   if (yes === true || (outerHub === undefined && existing !== 'configured')) return true
   const [problem, advice] =
     outerHub === undefined
       ? ['this folder already has an Airflow project', ADOPT]
-      : [`this folder is inside the hub of ${shown(outerHub)}`, 'commands that you run here already use that hub']
+      : [
+          `this folder is inside the hub defined by ${shown(outerHub)}`,
+          'commands that you run here already use that hub',
+        ]
   if (!screen.interactive)
     throw new CommandError('apply-unconfirmed', problem, {
       hint: `${advice}\nto create an empty hub here anyway, pass --yes`,

@@ -5,11 +5,11 @@ export const INIT_COMMAND = defineCommand({
   name: 'init',
   summary: 'Create a new hub in this folder',
   description:
-    'Creates plenum.yaml with the Airflow and provider versions that it finds, and tells git and Docker to ignore .plenum. Never overwrites a file. For a project that already has connections or variables, use `plenum adopt`. In a second clone or a moved hub, asks whether to share the embedded store.',
+    'Creates plenum.yaml with the detected Airflow and provider versions, and makes git and Docker ignore .plenum. Never overwrites a file. For a project that already has connections or variables, use `plenum adopt`. If the hub was moved or is a second clone, asks whether to share the existing embedded store.',
   options: {
-    '--name <name>': 'name of the hub (default: from the name of the folder)',
+    '--name <name>': 'name of the hub (default: based on the folder name)',
     '--project <name>': { help: 'name of the first project', default: 'main' },
-    '--new-store': 'in an existing hub: accept that its store is gone, and start with an empty one',
+    '--new-store': "start with an empty store if an existing hub's store is missing",
     '-y, --yes': 'create the hub even in an existing Airflow project or inside another hub',
   },
   examples: ['plenum init', 'plenum init --name analytics --project reporting'],

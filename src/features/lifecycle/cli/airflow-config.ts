@@ -1,6 +1,6 @@
 /**
- * `plenum airflow config`: prints the [secrets] settings for this Airflow, provider and environment. They hold no
- * secret.
+ * `plenum airflow config`: prints the [secrets] settings for this Airflow version, provider and environment. The output
+ * contains no secrets.
  */
 import { type AirflowConfigOptions, configureAirflow } from '../airflow-config.ts'
 import { configureManagedService } from '../managed-config.ts'
@@ -17,9 +17,10 @@ export async function airflowConfig(
   format: AirflowConfigOptions['format'] | ManagedService,
 ): Promise<number> {
   const needsMethod = format === 'helm' || format === 'patch'
-  if (!needsMethod && options.setup === true) throw wrongCall('--setup goes with the formats helm and patch')
+  if (!needsMethod && options.setup === true)
+    throw wrongCall('--setup can only be used with the helm and patch formats')
   if (!needsMethod && options.reconfigure === true)
-    throw wrongCall('--reconfigure goes with the formats helm and patch')
+    throw wrongCall('--reconfigure can only be used with the helm and patch formats')
   if (format === 'astro' || format === 'mwaa' || format === 'composer') return managedConfig(options, screen, format)
   const hub = openHub(options, screen, 'unchecked')
   const {
@@ -44,12 +45,12 @@ async function managedConfig(options: AirflowConfigFlags, screen: Screen, servic
   const hub = openHub(options, screen, 'unchecked')
   const config = await configureManagedService(hub, service, { ...options, process: options.for, observer: screen })
   const title = SERVICE_TITLES[service]
-  screen.say(`Wrote ${shown(config.file)}. It holds Airflow's secret ID: do not commit or share it.`)
-  screen.say(`These steps follow the documentation of ${title}, and were not run against the service.`)
-  screen.say('They replace any other secrets backend that it has.')
+  screen.say(`Wrote ${shown(config.file)}. It contains Airflow's secret ID: do not commit or share it.`)
+  screen.say(`These steps follow the ${title} documentation and have not been tested against the service.`)
+  screen.say('They replace any secrets backend that the service currently uses.')
   screen.print(config.steps.flatMap(({ text, commands }, index) => [`# ${index + 1}. ${text}`, ...commands]).join('\n'))
   screen.say(
-    `Before you load it, check the secret ID with \`${callFor('verify', hub)}\`. Only a task on ${title} shows that the service reaches Vault.`,
+    `Before you load the file, check the secret ID with \`${callFor('verify', hub)}\`. To confirm that the service can reach Vault, you must run a task on ${title}.`,
   )
   screen.document(config)
   return 0

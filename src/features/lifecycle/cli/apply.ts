@@ -1,4 +1,4 @@
-/** `plenum apply`: shows the plan, asks, carries it out and reports the result. */
+/** `plenum apply`: shows the plan, asks for confirmation, executes the plan and reports the result. */
 import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
@@ -20,7 +20,7 @@ export async function apply(options: ApplyFlags, screen: Screen): Promise<number
       observer: showingPlans(screen, all),
       signal,
       async afterChanges(endpoint, client) {
-        // A project's own login may not read the entries of others.
+        // Skip the check with --project, because a project's login may not be allowed to read other projects' entries.
         if (project !== undefined || !hub.hub.entries.some(({ rotate }) => rotate !== undefined)) return
         const { warnOfSharedUsers } = await import('../../rotate/index.ts')
         await warnOfSharedUsers({ ...hub, observer: screen, signal, endpoint, client, mount: hub.hub.vault.mount })

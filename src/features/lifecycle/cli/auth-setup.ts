@@ -1,4 +1,4 @@
-/** The part of `plenum airflow config helm` and `patch` that is about Vault's auth method. It prints only to stderr. */
+/** Checks or sets up Vault's auth methods for `plenum airflow config helm` and `patch`. Prints only to stderr. */
 import { CommandError, describeFailure, wrongCall } from '../../../base/findings/failure.ts'
 import { checkAuthMethods, type MethodState, setUpAuthMethod } from '../../../core/kubernetes/auth-setup.ts'
 import { type Kubectl, requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
@@ -10,7 +10,9 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { VaultError } from '../../../vault/index.ts'
 import type { AirflowConfigFlags } from './options.ts'
 
-/** False if `--setup` was given, and a method is still not set up. */
+/**
+ * Checks the auth methods that the roles use. Returns false if `--setup` was passed and a method is still not set up.
+ */
 export function prepareAuthMethods(
   hub: OpenHub,
   roles: readonly HubRole[],
@@ -19,7 +21,7 @@ export function prepareAuthMethods(
 ): Promise<boolean> {
   const { setup = false, kubernetesHost } = flags
   if (kubernetesHost !== undefined && !(URL.canParse(kubernetesHost) && kubernetesHost.startsWith('https://')))
-    throw wrongCall('--kubernetes-host takes an https URL')
+    throw wrongCall('--kubernetes-host must be an https URL')
   return interruptible(async (signal) => {
     const { methods, script } = await checkAuthMethods(hub, { ...flags, roles, signal })
     if (setup && methods.length === 0) screen.say('nothing to set up: no role logs in with a service account')
@@ -30,8 +32,11 @@ export function prepareAuthMethods(
         screen.warn(method.text, method.state === 'other-type' ? OTHER_MOUNT : undefined)
     }
     if (script === undefined) return isDone
-    const intro = "Vault's administrator runs this script once"
-    if (!setup) screen.say(`${intro}. If your token may, add --setup --kubectl instead.\n\n${script}\n`)
+    const intro = 'A Vault administrator must run this script once'
+    if (!setup)
+      screen.say(
+        `${intro}. If your token has the required permissions, you can pass --setup --kubectl instead.\n\n${script}\n`,
+      )
     else if (!isDone) screen.insist(`${intro}.\n\n${script}\n`)
     return isDone
   })
@@ -48,12 +53,14 @@ async function setUp(
 ): Promise<boolean> {
   if (method.state === 'ready' && flags.reconfigure !== true) {
     screen.say(
-      `${method.text}, and was left as it is. No login was tried. If logins from this cluster fail, add --reconfigure; if it serves another cluster, ${OTHER_MOUNT}`,
+      `${method.text}, and was left unchanged. Login was not tested. If logins from this cluster fail, pass --reconfigure. If the auth method serves another cluster, ${OTHER_MOUNT}`,
     )
     return true
   }
   if (method.state === 'ready') {
-    screen.warn(`${method.text}. If that is another cluster, --reconfigure locks it out`)
+    screen.warn(
+      `${method.text}. If that is a different cluster, it will no longer be able to log in after --reconfigure`,
+    )
     if (!(await confirmOrFail(`replace the configuration of auth/${method.mount}`, flags, screen))) return false
   }
   if (method.state === 'other-type') {
@@ -62,13 +69,14 @@ async function setUp(
   }
   const kubectl = async (): Promise<Kubectl> => {
     const given = await requestedKubectl(hub, flags, signal)
-    if (given === undefined) throw wrongCall('--setup needs the cluster', 'add --kubectl or --kube-context')
+    if (given === undefined)
+      throw wrongCall('--setup requires access to the cluster', 'add --kubectl or --kube-context')
     return given
   }
   try {
     const about = await setUpAuthMethod(hub, method, { ...flags, kubectl, observer: screen, signal })
     screen.say(
-      `configured auth/${method.mount} for ${about}. No login was tried: \`plenum verify --kubectl\` does that`,
+      `configured auth/${method.mount} for ${about}. Login was not tested: run \`plenum verify --kubectl\` to test it`,
     )
     return true
   } catch (error) {

@@ -1,6 +1,6 @@
 /**
- * `up --detach`: starts the same command again as a process in a session of its own. That child tells its parent over
- * the IPC channel its warnings, and then what it did or why it failed. The parent waits for that, or for the child's end.
+ * `up --detach`: runs the same command again as a child process in its own session. The child sends its warnings to the
+ * parent over IPC, followed by its report or its error. The parent waits for that result or for the child to exit.
  */
 import { spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
@@ -13,7 +13,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { prepareHome } from '../../../core/runtime/store-location.ts'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 
-/** What the child sends: any warnings, then one of the others. */
+/** A message from the child to the parent. Any warnings come first, followed by one `up` or `failed` message. */
 type UpMessage =
   | { readonly plenum: 'warning'; readonly event: OperationEvent }
   | { readonly plenum: 'up'; readonly report: UpReport }
@@ -24,12 +24,15 @@ export interface Detached {
   readonly report: UpReport
 }
 
-/** The file that starts the command line: `main.ts` in the sources, `main.js` in the built package. */
+/** The CLI entry point: `main.ts` in the sources, `main.js` in the built package. */
 const MAIN = fileURLToPath(
   new URL(`../../../cli/main.${import.meta.url.endsWith('.ts') ? 'ts' : 'js'}`, import.meta.url),
 )
 
-/** @throws {CommandError} when the child ended before it was ready. */
+/**
+ * Starts the server in a background process and waits until it is ready.
+ * @throws {CommandError} if the child exits before it is ready
+ */
 export async function startDetached(hub: OpenHub, screen: Screen, options: readonly string[]): Promise<Detached> {
   prepareHome(hub)
   const log = openSync(hub.run.serverLog, 'w', 0o600)
@@ -62,24 +65,27 @@ export async function startDetached(hub: OpenHub, screen: Screen, options: reado
   )
 }
 
-/** The child's observer. Its own output goes to a log, so the parent shows the warnings while it waits. */
+/**
+ * Returns the child's observer, which also forwards warnings to the parent. The child's own output goes only to a log
+ * file.
+ */
 export function warningParent(own: Observer): Observer {
   return {
     tell(event) {
       own.tell(event)
-      // The callback takes the error if the parent has just ended. The warning is in the log then.
+      // The callback swallows the error if the parent has just exited. The warning is still in the log.
       if (event.kind === 'warning' && process.connected)
         process.send?.({ plenum: 'warning', event } satisfies UpMessage, undefined, undefined, () => undefined)
     },
   }
 }
 
-/** Called by the child when it is ready. Does nothing if the parent has ended. */
+/** Called by the child when it is ready. Does nothing if the parent has exited. */
 export function reportToParent(report: UpReport): Promise<void> {
   return send({ plenum: 'up', report })
 }
 
-/** Called by the child when it failed before that. */
+/** Called by the child if it fails before it is ready. */
 export function reportFailureToParent(error: unknown): Promise<void> {
   return send({ plenum: 'failed', problems: describeFailure(error).problems })
 }
@@ -99,7 +105,7 @@ function isUpMessage(message: unknown): message is UpMessage {
 }
 
 function failed({ run }: OpenHub, how: number | string | null): CommandError {
-  return new CommandError('up-detached-failed', `the server ended (${how ?? 'unknown'}) before it was ready`, {
-    hint: `see what it wrote to ${shown(run.serverLog)}`,
+  return new CommandError('up-detached-failed', `the server exited (${how ?? 'unknown'}) before it was ready`, {
+    hint: `check the log at ${shown(run.serverLog)}`,
   })
 }

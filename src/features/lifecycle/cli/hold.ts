@@ -1,4 +1,4 @@
-/** Starts the embedded server for one command, and says what that changed. */
+/** Starts the embedded server for the duration of one command, and reports what was applied at startup. */
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { type HubOptions, openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
@@ -10,7 +10,10 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { HeldServer } from '../hold-server.ts'
 import { upProblems } from './up-output.ts'
 
-/** Undefined for a hub without `store`, for any other Vault, and if `plenum up` serves the hub. */
+/**
+ * Makes the embedded server available until it is released. Returns undefined if the hub has no `store`, uses an
+ * external Vault, or is already served by `plenum up`.
+ */
 export async function holdOnDemand(
   options: HubOptions,
   signal: AbortSignal,

@@ -1,2 +1,2 @@
-/** What the command lines of other features use. */
+/** The lifecycle CLI helpers that other features' commands use. */
 export { withServerOnDemand } from './on-demand.ts'

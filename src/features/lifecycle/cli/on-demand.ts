@@ -1,4 +1,6 @@
-/** Serves a hub with `store` as `plenum run` does, for other commands that need its embedded server while they run. */
+/**
+ * Runs the embedded server for the duration of a command, as `plenum run` does. Applies only to hubs that set `store`.
+ */
 import { findHub } from '../../../core/runtime/find-hub.ts'
 import type { HubOptions } from '../../../core/runtime/open-hub.ts'
 import { readBytes, textWithGaps } from '../../../base/text/index.ts'
@@ -7,13 +9,17 @@ import type { Screen } from '../../../terminal/screen.ts'
 
 const STORE_KEY = /^["']?store["']?\s*:/m
 
-/** `work` gets the server's address if it is held for this command. @throws {CommandError | VaultError} */
+/**
+ * Runs `work` with the embedded server available. `work` receives the server's address only if the server was acquired
+ * for this command.
+ * @throws {CommandError | VaultError}
+ */
 export async function withServerOnDemand<T>(
   options: HubOptions,
   screen: Screen,
   work: (address: string | undefined) => Promise<T>,
 ): Promise<T> {
-  // `plenum exec` starts services without loading the YAML parser.
+  // Look for the `store` key with a regex, so that `plenum exec` can start services without loading the YAML parser.
   if (!STORE_KEY.test(textWithGaps({ bytes: readBytes(findHub(options.hub).file) }))) return work(undefined)
   const { holdOnDemand, tellApplied } = await import('./hold.ts')
   const held = await interruptible((signal) => holdOnDemand(options, signal, screen))

@@ -5,7 +5,7 @@ import { KUBECTL, RELEASE, YES } from '../../../terminal/shared-options.ts'
 
 const PORT = {
   '--port <port>': {
-    help: 'port of the embedded server (default: where Airflow knows it, else 8200)',
+    help: "port of the embedded server (default: the port in Airflow's settings, or 8200)",
     parse: parsePort,
   },
 } as const
@@ -17,13 +17,13 @@ const AT_ONCE = {
 } as const
 const HAND_OVER = {
   '--hand-over <id>': {
-    help: 'take this entry, with its history, from a team that has not given it up',
+    help: 'transfer this entry and its history from a team that has not released it',
     repeat: true,
   },
 } as const
 const SARIF = { '--sarif <file>': 'also write the problems to a SARIF file' } as const
 const PROJECT = {
-  '--project <name>': 'only this project: others may lack values, and nothing of theirs is read or changed',
+  '--project <name>': 'read and change only this project; other projects may have missing values',
 } as const
 
 export const UP_OPTIONS = {
@@ -32,20 +32,20 @@ export const UP_OPTIONS = {
   ...YES,
   ...OVERWRITE,
   ...AT_ONCE,
-  // `--detach` starts this command again with this option, so that the result goes to the parent process.
+  // Internal: `--detach` passes this option to the child process, so that it sends its result to the parent.
   '--report-to-parent': { help: '', hidden: true },
 } as const
 export type UpFlags = Flags<typeof UP_OPTIONS>
 
 export const RUN_OPTIONS = {
-  '--project <name>': 'with teams apart: the team whose entries Airflow reads',
+  '--project <name>': 'with `teams: apart`, the team whose entries Airflow reads',
 } as const
 export type RunFlags = Flags<typeof RUN_OPTIONS>
 
 export const PLAN_OPTIONS = {
   '--exit-code': 'exit with status 3 if there are changes',
   ...SARIF,
-  '--all': 'show every line of a long list',
+  '--all': 'do not shorten long lists',
   ...OVERWRITE,
   ...PROJECT,
   ...AT_ONCE,
@@ -57,7 +57,7 @@ export const APPLY_OPTIONS = {
   ...YES,
   '--dry-run': 'only show the plan, as `plenum plan` does',
   ...OVERWRITE,
-  '--all': 'show every line of a long list',
+  '--all': 'do not shorten long lists',
   ...PROJECT,
   ...AT_ONCE,
   ...HAND_OVER,
@@ -65,8 +65,8 @@ export const APPLY_OPTIONS = {
 export type ApplyFlags = Flags<typeof APPLY_OPTIONS>
 
 export const VERIFY_OPTIONS = {
-  '--airflow <python>': 'also ask the real VaultBackend of this Python interpreter, and compare',
-  '--project <name>': 'only what this project declares, and who may read it',
+  '--airflow <python>': 'compare results with the real VaultBackend in this Python interpreter',
+  '--project <name>': "check only this project's entries and who can read them",
   ...KUBECTL,
   ...RELEASE,
   ...SARIF,
@@ -74,23 +74,23 @@ export const VERIFY_OPTIONS = {
 export type VerifyFlags = Flags<typeof VERIFY_OPTIONS>
 
 export const AIRFLOW_CONFIG_OPTIONS = {
-  '--project <name>': 'with teams apart: the settings of this team',
+  '--project <name>': 'with `teams: apart`, the team to print settings for',
   '--for <process>': {
-    help: 'with teams apart: the process that gets them',
+    help: 'with `teams: apart`, the process to print settings for',
     choices: ['worker', 'dag-processor', 'triggerer', 'api-server'],
   },
   ...RELEASE,
   '--executor <name>': "for helm: the chart's executor (default: CeleryExecutor)",
   '--container <name>': { help: 'for patch: a container that runs Airflow (default: airflow)', repeat: true },
   '--init-container <name>': { help: 'for patch: an init container that runs Airflow', repeat: true },
-  '--setup': "for helm and patch: enable and configure Vault's auth method, if it has no configuration yet",
-  '--reconfigure': "for the setup: REPLACE the auth method's configuration, to repair it",
+  '--setup': "for helm and patch: enable and configure Vault's auth method if it is not configured yet",
+  '--reconfigure': "with --setup: REPLACE the auth method's configuration to repair it",
   ...YES,
   ...KUBECTL,
   '--vault-runs <where>': {
-    help: 'for the setup: inside or outside the cluster (default: inside if its address is a .svc name)',
+    help: 'with --setup: whether Vault runs in the cluster (default: inside for a .svc address)',
     choices: ['inside', 'outside'],
   },
-  '--kubernetes-host <url>': "for the setup: the cluster's API as Vault reaches it (default: from the kubeconfig)",
+  '--kubernetes-host <url>': 'with --setup: the Kubernetes API URL for Vault to use (default: from the kubeconfig)',
 } as const
 export type AirflowConfigFlags = Flags<typeof AIRFLOW_CONFIG_OPTIONS>

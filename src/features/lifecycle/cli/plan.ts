@@ -1,4 +1,4 @@
-/** `plenum plan`: shows what apply would do, without any value. */
+/** `plenum plan`: shows what apply would do, without printing any values. */
 import { findingsOfPlan } from '../../../core/reconcile/report-findings.ts'
 import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'
 import { planHub } from '../../../core/reconcile/plan-and-apply.ts'

@@ -1,4 +1,6 @@
-/** `plenum run`: says where Airflow will read, and runs the command. Everything of its own goes to stderr. */
+/**
+ * `plenum run`: reports which Vault Airflow will read from, then runs the command. Plenum's own output goes to stderr.
+ */
 import { shortRoleName } from '../../../hub/index.ts'
 import { openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { describeIdentity } from '../../../core/runtime/identity.ts'
@@ -25,7 +27,7 @@ export function run(options: RunFlags, screen: Screen, command: readonly string[
         onReady(ready) {
           interruption.release()
           if (options.project === undefined && ready.project !== undefined && hub.hub.projects.length > 1)
-            screen.say(`plenum: using project ${ready.project}, the only one that your login can read`)
+            screen.say(`plenum: using project ${ready.project}, the only project that your login can read`)
           tell(`${hub.hub.name} (${hub.environment})`, ready, screen)
         },
       })

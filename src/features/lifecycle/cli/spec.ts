@@ -13,7 +13,7 @@ export const UP_COMMAND = defineCommand({
   name: 'up',
   summary: "Start the embedded server, apply and print Airflow's settings",
   description:
-    'Brings a hub up: starts the embedded Vault server when the environment asks for one, applies plenum.yaml, checks every look-up as Airflow makes it, and writes the Airflow settings. Runs until Ctrl-C; the data stays.',
+    "Starts the embedded Vault server if the environment uses it, applies plenum.yaml, checks that Airflow can look up every entry, and writes Airflow's settings. Runs until you press Ctrl-C. Stopping the server does not delete its data.",
   options: UP_OPTIONS,
   examples: ['plenum up', 'plenum up --detach --port 8201', 'plenum up -e prod'],
   run: async (options, screen) => (await import('./up.ts')).up(options, screen),
@@ -22,7 +22,8 @@ export const UP_COMMAND = defineCommand({
 export const DOWN_COMMAND = defineCommand({
   name: 'down',
   summary: 'Stop the embedded server',
-  description: 'Stops the embedded server of this environment. Its data stays, encrypted; `plenum up` starts it again.',
+  description:
+    "Stops this environment's embedded server. Its data remains on disk, encrypted. Run `plenum up` to start the server again.",
   examples: ['plenum down', 'plenum down -e staging'],
   run: async (options, screen) => (await import('./down.ts')).down(options, screen),
 })
@@ -31,7 +32,7 @@ export const RUN_COMMAND = defineCommand({
   name: 'run',
   summary: 'Run Airflow or any command with the secrets backend',
   description:
-    "Runs a command with the settings that make Airflow read connections and variables from Vault. An embedded server is started if needed and gets plenum.yaml applied, except for deletions. Any other Vault is only read: with Airflow's role if this machine has its credentials, otherwise with your login. The exit status is the command's. To give a service its secrets as environment variables, use `plenum exec`.",
+    "Runs a command with the settings that make Airflow read connections and variables from Vault. With the embedded server, starts it if needed and applies plenum.yaml, except for deletions. An external Vault is only read, using Airflow's role if this machine has its credentials, or your login otherwise. Exits with the command's status. To pass secrets to a service as environment variables, use `plenum exec`.",
   arguments: { '<command...>': 'the program and its arguments, after --' },
   options: RUN_OPTIONS,
   examples: [
@@ -46,7 +47,7 @@ export const PLAN_COMMAND = defineCommand({
   name: 'plan',
   summary: 'Show what apply would change',
   description:
-    'Compares plenum.yaml with Vault and lists what apply would do: which fields change, never their values. Also lists what drifted, what nobody declared, and what Vault hides from Airflow.',
+    'Compares plenum.yaml with Vault and lists what apply would do. Shows which fields change, but never their values. Also lists drift, undeclared entries, and values that Vault hides from Airflow.',
   options: PLAN_OPTIONS,
   examples: [
     'plenum plan',
@@ -61,7 +62,7 @@ export const APPLY_COMMAND = defineCommand({
   name: 'apply',
   summary: 'Apply plenum.yaml to Vault',
   description:
-    'Shows the plan, asks, and carries it out in parallel, with check-and-set on every write: what somebody else changed meanwhile is reported and not overwritten. Safe to interrupt and to run again.',
+    'Shows the plan, asks for confirmation and applies the changes in parallel. Every write uses check-and-set, so concurrent changes are reported and not overwritten. Safe to interrupt and run again.',
   options: APPLY_OPTIONS,
   examples: ['plenum apply', 'plenum apply --yes', 'plenum apply --project trading', 'plenum apply -e prod'],
   run: async (options, screen) =>
@@ -74,7 +75,7 @@ export const VERIFY_COMMAND = defineCommand({
   name: 'verify',
   summary: 'Check that Airflow can look up every declared entry',
   description:
-    "Logs in as Airflow's role and makes exactly VaultBackend's requests for every declared connection and variable; then checks that each project reads its own secrets and nothing else. With --kubectl, roles log in with short-lived tokens of their service accounts, and the workloads of the release are checked too. Exit 1 when anything fails.",
+    "Logs in with Airflow's role and sends the same requests as VaultBackend for every declared connection and variable. Then checks that each project can read its own secrets and nothing else. With --kubectl, roles log in with short-lived service account tokens, and the release's workloads are also checked. Exits with status 1 if any check fails.",
   options: VERIFY_OPTIONS,
   examples: ['plenum verify', 'plenum verify -e prod --kubectl', 'plenum verify --airflow ~/airflow/venv/bin/python'],
   run: async (options, screen) => (await import('./verify.ts')).verify(options, screen),
@@ -83,17 +84,17 @@ export const VERIFY_COMMAND = defineCommand({
 export const AIRFLOW_COMMAND = defineCommand({
   name: 'airflow',
   summary: 'Print the settings that connect Airflow to Vault',
-  description: "Airflow's own settings.",
+  description: 'Commands for configuring Airflow.',
   examples: ['plenum airflow config'],
   commands: [
     defineCommand({
       name: 'config',
       summary: "Print Airflow's [secrets] settings",
       description:
-        "Prints the settings that make Airflow read from this hub's Vault. The secret_id stays in a file of mode 0600 that the settings refer to; no secret is printed. For astro, mwaa and composer it writes the settings to a private file, and prints the commands that load it.",
+        "Prints the settings that make Airflow read from this hub's Vault. No secret is printed: the settings refer to a file with mode 0600 that contains the secret ID. For astro, mwaa and composer, writes the settings to a private file and prints the commands that load it.",
       arguments: {
         '[format]': {
-          help: 'how',
+          help: 'output format',
           choices: [
             'env',
             'cfg',

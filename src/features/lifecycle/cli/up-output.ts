@@ -1,4 +1,4 @@
-/** Describes in words what `plenum up` did. Pure. */
+/** Formats the report of `plenum up`. Pure. */
 import { posix } from 'node:path'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import type { Paint } from '../../../core/plan/index.ts'
@@ -6,7 +6,7 @@ import { findingLines, verifyDocument, verifySums } from '../../../core/verify/i
 import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
 import { table } from '../../../base/text/table.ts'
 
-/** Only the problems, for `-q`. */
+/** Returns only the report's problem lines, for `-q`. */
 export function upProblems(report: UpReport, paint: Paint): string[] {
   return [...applyProblems(report, paint), ...findingLines(report.verify, paint)]
 }
@@ -16,7 +16,7 @@ export function renderUp(report: UpReport, paint: Paint): string {
     ...vaultLines(report),
     ...block('apply', [applySummary(report.apply), ...applyProblems(report, paint)]),
     ...block('verify', [...verifySums(report.verify), ...findingLines(report.verify, paint)]),
-    ...block('page', ['`plenum ui` shows the hub in your browser']),
+    ...block('web UI', ['run `plenum ui` to open the hub in your browser']),
     '',
     ...(report.teams === undefined ? airflowLines(report) : teamLines(report.teams, report.airflow)),
   ].join('\n')
@@ -41,7 +41,9 @@ function vaultLines({ vault: { kind, address, containers, data } }: UpReport): s
   const where = kind === 'embedded' ? `embedded at ${address}, unsealed` : address
   return block('vault', [
     data === undefined ? where : `${where}; data in ${data}`,
-    ...(containers === undefined ? [] : [`for containers at ${containers}: \`plenum airflow config compose\``]),
+    ...(containers === undefined
+      ? []
+      : [`containers can reach it at ${containers}: see \`plenum airflow config compose\``]),
   ])
 }
 
@@ -54,7 +56,7 @@ function airflowLines({ airflow: { file, lines, example, copy } }: UpReport): st
   return [
     `${MARGIN}Airflow's settings are in ${file}:`,
     ...lines.map((line) => `${MARGIN}${MARGIN}${line}`),
-    `${MARGIN}${copy === undefined ? 'Try:' : `Copy ${copy.from}/airflow to ${there} on Airflow's machines, and try there:`}`,
+    `${MARGIN}${copy === undefined ? 'Try:' : `Copy ${copy.from}/airflow to ${there} on Airflow's machines, then run this on one of them:`}`,
     `${MARGIN}${MARGIN}set -a; . ${there === undefined ? file : `${there}/airflow.env`}; set +a`,
     ...(example === undefined ? [] : [`${MARGIN}${MARGIN}airflow connections get ${example}`]),
   ]
@@ -64,14 +66,16 @@ function teamLines({ state, settings }: NonNullable<UpReport['teams']>, { copy }
   const advice =
     state === 'apart'
       ? [
-          "A team's workers, DAG processor and triggerer get its settings; the API server and the scheduler get airflow-shared.",
+          "Give each team's settings to its workers, DAG processor and triggerer. Give airflow-shared to the API server and the scheduler.",
         ]
       : [
-          'The walls do not stand while the hub moves. Switch the workers of each team, then DAG processors and triggerers,',
-          'last the API server (airflow-shared), and write  teams: apart . Or give airflow to all, and write  teams: together .',
+          "Teams are not isolated during the migration. To finish it, switch each team's workers, then the DAG processors and triggerers,",
+          'then the API server (airflow-shared), and set `teams: apart`. Or switch all processes to the airflow role and set `teams: together`.',
         ]
   const files = table(settings.map(({ role, file }) => [`${MARGIN}${role}`, file]))
   const copying =
-    copy === undefined ? [] : [`Copy each role's folder from ${copy.from} into ${copy.to} on its machines.`]
+    copy === undefined
+      ? []
+      : [`Copy each role's folder from ${copy.from} into ${copy.to} on the machines that use the role.`]
   return ["Airflow's settings, by role:", ...files, ...copying, ...advice].map((line) => `${MARGIN}${line}`)
 }

@@ -1,6 +1,6 @@
 /**
- * `plenum up`: makes a hub ready to use. Starts the embedded server if the environment has one, and keeps it running.
- * On any Vault it applies plenum.yaml, issues credentials, writes Airflow's settings and verifies.
+ * `plenum up`: makes a hub ready to use. Starts the embedded server if the environment uses it, and keeps it running.
+ * With any Vault, it applies plenum.yaml, issues credentials, writes Airflow's settings and verifies the lookups.
  */
 import { resolveIncluded } from '../../../core/reconcile/left-out.ts'
 import { callFor, type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
@@ -20,14 +20,14 @@ import type { UpFlags } from './options.ts'
 
 export async function up(options: UpFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'by-project')
-  // Done before anything is started, to find references that lead nowhere.
+  // Resolve references first, so that a broken reference fails before anything is started.
   resolveIncluded(hub)
   screen.say(`plenum up: ${hub.hub.name}, environment ${hub.environment}\n`)
   const place = await placeToBringUp(hub, { port: options.port, observer: screen })
   if (place.kind === 'there') {
     const { endpoint, running } = place
     if (running !== undefined)
-      screen.say(`  already running at ${running.address} (process ${running.pid}); applying to it`)
+      screen.say(`  already running at ${running.address} (process ${running.pid}); applying to that server`)
     return upOn(endpoint, hub, options, screen)
   }
   const here = { ...options, port: place.port }
@@ -52,7 +52,7 @@ async function upHere(
 ): Promise<number> {
   keepHeapModest()
   let started: StartedHub | undefined
-  // In a terminal, SIGHUP means that the terminal was closed. A detached server gets it after log rotation.
+  // In a terminal, SIGHUP means that the terminal was closed. For a detached server, it signals log rotation.
   const onHangup = options.reportToParent === true ? () => started?.reopenAudit() : undefined
   const interruption = watchInterruption(process, onHangup)
   const { overwrite, atOnce, port } = options
@@ -61,7 +61,7 @@ async function upHere(
     started = await bringUpHere(hub, port, { overwrite, atOnce, observer, signal: interruption.signal })
     tell(started.report, screen)
     await ready(started.report)
-    screen.say(`\n${DEV_WARNING}\nCtrl-C stops it, the data stays.`)
+    screen.say(`\n${DEV_WARNING}\nPress Ctrl-C to stop the server. Its data will not be deleted.`)
     await interruption.arrived
     screen.say('stopping')
     return 0
@@ -85,12 +85,12 @@ async function upDetached(
   ])
   tell(report, screen)
   screen.say(
-    `\n${DEV_WARNING}\nIt runs in the background (process ${pid}); \`${callFor('down', hub)}\` stops it, the data stays.`,
+    `\n${DEV_WARNING}\nThe server is running in the background (process ${pid}). Stop it with \`${callFor('down', hub)}\`. Its data will not be deleted.`,
   )
   return isAllWell(report) ? 0 : 1
 }
 
-/** On a Vault that runs elsewhere, in another process or on another machine. */
+/** Runs `up` against a Vault that is already running in another process or on another machine. */
 async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: Screen): Promise<number> {
   const { overwrite, atOnce } = options
   const report = await interruptible((signal) =>

@@ -1,5 +1,6 @@
 /**
- * `plenum verify`: makes every declared look-up as Airflow makes it, and checks that no role reads more than it may.
+ * `plenum verify`: looks up every declared entry the way Airflow does, and checks that no role can read more than it
+ * should.
  */
 import { versionWarnings } from '../../../airflow/index.ts'
 import { findingsOfVerification } from '../../../core/reconcile/report-findings.ts'
@@ -27,7 +28,7 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     const verified = await interruptible(async (signal) => {
       const kubectl = (await requestedKubectl(hub, options, signal)) ?? (await offerKubectl(hub, screen, signal))
       if (kubectl === undefined && (place.release ?? place.namespace) !== undefined)
-        throw wrongCall('--release and --namespace need the cluster', 'add --kubectl')
+        throw wrongCall('--release and --namespace require access to the cluster', 'add --kubectl')
       return verifyOpenHub(hub, { python, project, kubectl, ...place, observer, signal })
     })
     const { report, real, release } = verified
@@ -35,14 +36,18 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     screen.print(screen.calls(renderVerify(report, screen.paint)))
     if (real !== undefined) screen.print(renderReal(real, screen.paint))
     if (release !== undefined) screen.print(screen.calls(renderRelease(release, screen.paint)))
-    // Trying a refused login again could lock the role out.
+    // Skip this check after a failed login, because another attempt could lock the role out.
     const undeclared = report.isolation.some(({ expected }) => expected === 'login')
       ? undefined
       : await interruptible((signal) => verifyUndeclared(hub, { project, observer: screen, signal }))
     if (undeclared !== undefined) screen.print(screen.calls(undeclared))
     if (report.lookups.some(({ kind, outcome }) => kind === 'connection' && outcome.kind === 'resolved')) {
       const scope = project === undefined ? '--all' : `--project ${project}`
-      screen.print(screen.calls(`checked the lookups, not the logins: \`plenum test ${scope}\` connects`))
+      screen.print(
+        screen.calls(
+          `lookups were checked, but connections were not tested: run \`plenum test ${scope}\` to test them`,
+        ),
+      )
     }
     screen.document({
       ...(verifyDocument(report) as object),
@@ -59,7 +64,7 @@ function renderReal({ airflow, provider, findings, causes }: RealReport, paint: 
   return [
     ...table(rows, { minWidths: ['connection'.length] }).map((line) => `${paint.bad('x')} ${line}`),
     ...causes.flatMap(({ text, hint }) => [`${paint.bad('x')} ${text}`, `  ${paint.dim(hint)}`]),
-    `${findings.length - different.length} of ${findings.length} look-ups give the same result in the real VaultBackend (Airflow ${airflow}, provider ${provider})`,
+    `${findings.length - different.length} of ${findings.length} lookups return the same result in the real VaultBackend (Airflow ${airflow}, provider ${provider})`,
   ].join('\n')
 }
 
@@ -75,6 +80,6 @@ function renderRelease({ context, namespace, name, workloads, findings, ok }: Re
   return [
     ...problemTable(lines, paint),
     `${place}: ${plural(workloads.length, 'workload')}, ${totals.join(', ')}`,
-    ...(ok ? [] : ['the release is not verified: its pods may not get what the roles read above']),
+    ...(ok ? [] : ['the release failed verification: its pods may be unable to read the entries checked above']),
   ].join('\n')
 }

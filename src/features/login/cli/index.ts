@@ -1,4 +1,4 @@
-/** What `plenum cluster` uses of `plenum login`. */
+/** The login and logout subcommands of `plenum cluster`. */
 import { defineCommand } from '../../../terminal/command.ts'
 import { LOGIN_OPTIONS } from './options.ts'
 import { LOGOUT_COMMAND } from './spec.ts'

@@ -1,4 +1,4 @@
-/** `plenum login`: chooses the method, asks for what it needs, and reports who is logged in. */
+/** `plenum login`: selects the login method, prompts for credentials and reports who is logged in. */
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { describeHolder } from '../../../core/runtime/identity.ts'
@@ -19,7 +19,7 @@ import { oidcSession } from '../oidc.ts'
 import type { LoginFlags } from './options.ts'
 import { describeExpiry, describeRoles } from './whoami.ts'
 
-/** `defaultAdmin` logs in if the options choose no method. */
+/** Runs `plenum login`. If the options select no method and `defaultAdmin` is set, logs in as that administrator. */
 export async function login(given: LoginFlags, screen: Screen, defaultAdmin?: string): Promise<number> {
   const hub = openHub(given, screen, 'unchecked')
   const isChosen = given.invite ?? given.user ?? given.admin ?? given.oidc ?? given.token ?? given.mount
@@ -76,7 +76,10 @@ async function authenticate(
   }
 }
 
-/** Undefined if a username has to be asked for. */
+/**
+ * Returns the login method from the flags or the previous login. Returns undefined if the user must be prompted for a
+ * username.
+ */
 function chooseMethod(hub: Hub, flags: LoginFlags, previous: LoginMethod | undefined): LoginMethod | undefined {
   const { user, admin, mount } = flags
   if (flags.token === true) return { kind: 'token' }
@@ -90,15 +93,18 @@ function chooseMethod(hub: Hub, flags: LoginFlags, previous: LoginMethod | undef
 async function askUser({ hub }: LoginTarget, { mount }: LoginFlags, screen: Screen): Promise<LoginMethod> {
   if (screen.io.stdin.isTTY !== true)
     throw wrongCall(
-      'no login method was chosen, and this is not a terminal',
+      'a login method is required when not running in a terminal',
       'add --user NAME, --admin NAME, --invite, --oidc or --token',
     )
-  screen.say('With an invite link, use --invite. For single sign-on, use --oidc.')
+  screen.say('If you have an invite link, use --invite. For single sign-on, use --oidc.')
   const name = await askText('Username', screen.io, (text) => (text.trim() === '' ? 'Enter a name' : undefined))
   return { kind: 'password', mount: mount ?? peopleMount(hub.hub), name: loginName(name.trim()) }
 }
 
-/** A pipe has the link on its first line, and the password on the second unless a file has it. */
+/**
+ * Logs in with an invite link. Piped input has the link on the first line, and the password on the second unless
+ * --password-file is used.
+ */
 async function withInvite(at: LoginTarget, { passwordFile = '-' }: LoginFlags, screen: Screen): Promise<SavedSession> {
   const [link = '', ...rest] = (await readSecret('invite link', 'Invite link', at, screen)).reveal().split(/\r?\n/)
   return acceptInvite(at, parseInvite(at.hub, sensitive(link)), async () => {
@@ -107,13 +113,16 @@ async function withInvite(at: LoginTarget, { passwordFile = '-' }: LoginFlags, s
       return askNewPassword(`New password for ${at.endpoint.address} (12 characters or more)`, screen.io)
     if (rest.length > 0) return sensitive(rest.join('\n'))
     throw wrongCall(
-      'no new password was given, and this is not a terminal',
-      'add --password-file FILE, or give it on the line after the link; the link has not been used',
+      'a new password is required when not running in a terminal',
+      'pass --password-file FILE, or put the password on the line after the link; the link has not been used',
     )
   })
 }
 
-/** An empty answer is not sent, because it would count towards the lockout. */
+/**
+ * Reads a secret from a prompt, a file or stdin. Rejects empty input, because sending it would count towards the
+ * lockout.
+ */
 async function readSecret(
   noun: string,
   question: string,
@@ -126,7 +135,7 @@ async function readSecret(
     ? await askSecret(question, io, { hint: 'nothing was changed' })
     : await readValueFile(file, io, signal)
   if (secret.reveal().trim() !== '') return secret
-  throw wrongCall(`no ${noun} was given`, 'type it in a terminal, or give it on standard input')
+  throw wrongCall(`no ${noun} was provided`, 'enter it in a terminal, or pass it on standard input')
 }
 
 function trim(text: string): string {

@@ -1,4 +1,4 @@
-/** `plenum logout`. */
+/** `plenum logout`: revokes the saved login and reports the result. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { listSessions } from '../../../core/runtime/saved-session.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
@@ -17,7 +17,7 @@ export async function logout(options: GlobalOptions, screen: Screen): Promise<nu
   if (result.outcome === 'not-revoked') {
     screen.fail(
       `the login was removed from this machine, but not revoked: ${result.reason}`,
-      'if somebody may have a copy of it, ask the operator to run `plenum people link NAME`, which ends your sessions',
+      'if someone may have a copy of the token, ask the operator to run `plenum people link NAME`, which revokes your sessions',
       'login-not-revoked',
     )
     return 1
@@ -26,14 +26,14 @@ export async function logout(options: GlobalOptions, screen: Screen): Promise<nu
     {
       'no-session': `No saved login for ${environment}`,
       revoked: `Logged out of ${environment}`,
-      forgotten: `Logged out of ${environment}. The token that you gave stays valid: Plenum did not create it.`,
+      forgotten: `Logged out of ${environment}. The token that you provided is still valid, because Plenum did not create it.`,
     }[result.outcome],
   )
   const others = result.outcome === 'no-session' ? listSessions(hub) : []
   if (others.length > 0)
     screen.warn(
       `you are still logged in to ${others.sort().join(', ')}`,
-      'choose its environment with -e, or set VAULT_ADDR as for the login',
+      'to log out of another Vault, select its environment with -e, or set VAULT_ADDR as you did when you logged in',
     )
   return 0
 }

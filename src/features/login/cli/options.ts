@@ -1,14 +1,14 @@
-/** The options of `plenum login`. None of them takes a secret. */
+/** The options of `plenum login`. No option accepts a secret as its value. */
 import type { Flags } from '../../../terminal/globals.ts'
 
 export const LOGIN_OPTIONS = {
   '--invite': {
-    help: 'set your password with an invite link, which is asked for',
+    help: 'prompt for an invite link and set your password',
     conflicts: ['user', 'admin', 'oidc', 'token', 'mount'],
   },
   '--user <name>': { help: 'log in with a password', conflicts: ['admin', 'oidc', 'token'] },
   '--admin [name]': {
-    help: "log in as a cluster's administrator",
+    help: 'log in as a cluster administrator',
     preset: 'admin',
     conflicts: ['oidc', 'token', 'mount'],
   },
@@ -23,8 +23,8 @@ export const LOGIN_OPTIONS = {
     conflicts: ['invite', 'user', 'admin', 'token', 'passwordFile'],
   },
   '--no-open': 'print the OIDC address instead of opening a browser',
-  '--token': { help: 'use a Vault token, which is asked for or read from standard input', conflicts: ['mount'] },
-  '--mount <path>': 'the auth method (default: plenum-HUB, or oidc)',
-  '--print-token': "also print the session's token, for bao or vault",
+  '--token': { help: 'log in with a Vault token from a prompt or standard input', conflicts: ['mount'] },
+  '--mount <path>': 'mount path of the auth method (default: plenum-HUB, or oidc)',
+  '--print-token': 'also print the session token, for use with the bao or vault CLI',
 } as const
 export type LoginFlags = Flags<typeof LOGIN_OPTIONS>

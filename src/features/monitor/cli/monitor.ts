@@ -1,4 +1,4 @@
-/** `plenum monitor`: prints the alerts once, or serves the metrics and logs each alert's start and end. */
+/** `plenum monitor`: prints the alerts once, or serves metrics and logs when each alert fires and resolves. */
 import { TIMER } from '../../../hub/index.ts'
 import type { Firing } from '../model/alerts.ts'
 import { readCredentials } from '../../../core/runtime/credential-files.ts'
@@ -21,8 +21,8 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
   const { once = false, listen, sync = 'none', interval, fullEvery } = options
   if (!once && (options.window < 2 * interval || Math.max(interval, fullEvery) > DAY))
     throw wrongCall(
-      'the monitor would miss faults with these times',
-      '--window must be at least twice --interval; --interval and --full-every may be at most 1d',
+      'the monitor would miss failures with these intervals',
+      '--window must be at least twice --interval, and --interval and --full-every must be at most 1d',
     )
   const hub = openHub(options, screen, 'unchecked')
   if (options.schedule !== undefined) {
@@ -32,11 +32,14 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
     return writeService(hub, job, options, screen)
   }
   if (readCredentials(hub.run.credentials(hub.environment, TIMER.monitor)) === undefined)
-    screen.warn("the monitor uses the operator's login, which can end", '`plenum monitor setup` gives it its own')
+    screen.warn(
+      "the monitor is using the operator's login, which can expire",
+      'run `plenum monitor setup` to give the monitor its own login',
+    )
   return interruptible(async (signal) => {
     const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })
     if (once) return report(await watch.once(), screen)
-    // A restart mends no fault of the hub, so /healthz says only that the process lives.
+    // Restarting the monitor would not fix a problem in the hub, so /healthz reports only that the process is alive.
     const status = { health: () => ({ status: 'ok' as const }), metrics: () => watch.metrics() }
     const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
     if (listener !== undefined) screen.say(`metrics are at ${listener.url}/metrics`)
@@ -51,13 +54,13 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
 }
 
 function report(alerts: readonly Firing[], screen: Screen): number {
-  // Checks that failed for one reason have it once, below the last of them.
+  // If consecutive checks failed for the same reason, print the reason once, after the last of them.
   for (const [index, alert] of alerts.entries()) {
     const next = alerts[index + 1]
     const isSame = next?.name === alert.name && next.notes.join() === alert.notes.join()
     screen.print(screen.calls(alertText(isSame ? { ...alert, notes: [] } : alert)))
   }
-  screen.say(alerts.length === 0 ? 'no alerts' : 'docs/alerts.md says what to do about each alert')
+  screen.say(alerts.length === 0 ? 'no alerts' : 'see docs/alerts.md for how to respond to each alert')
   screen.document({ alerts })
   return alerts.length === 0 ? 0 : 1
 }

@@ -6,35 +6,39 @@ import { AUDIT_LOG } from '../../../terminal/shared-options.ts'
 import { CHECKS } from '../model/checks.ts'
 
 export const MONITOR_OPTIONS = {
-  '--once': 'check once and print the alerts; exit 1 if there is one',
+  '--once': 'check once and print the alerts; exit with status 1 if any fire',
   '--listen <place>': {
-    help: '/healthz and /metrics at HOST:PORT, or none',
+    help: 'serve /healthz and /metrics at HOST:PORT, or none to disable',
     default: '127.0.0.1:9466',
     parse: parsePlace,
   },
   ...AUDIT_LOG,
-  '--sync <place>': { help: 'also watch the sync that listens at HOST:PORT', parse: parsePlace },
-  '--skip <check...>': { help: 'leave these out', choices: CHECKS },
+  '--sync <place>': { help: 'also monitor the `plenum sync` listening at HOST:PORT', parse: parsePlace },
+  '--skip <check...>': { help: 'checks to skip', choices: CHECKS },
   '--interval <duration>': {
-    help: 'time between two looks at seals, sync and the audit logs',
+    help: 'how often to check seal status, sync and the audit logs',
     default: '30s',
     parse: parseDuration,
   },
   '--full-every <duration>': {
-    help: 'time between two rounds of the other checks',
+    help: 'how often to run the other checks',
     default: '5m',
     parse: parseDuration,
   },
-  '--window <duration>': { help: 'how long a failed look-up or login counts', default: '15m', parse: parseDuration },
+  '--window <duration>': {
+    help: 'time window for counting failed lookups and logins',
+    default: '15m',
+    parse: parseDuration,
+  },
   '--schedule <by>': { ...SERVICE_OPTION, conflicts: ['once'] },
 } as const
 export type MonitorFlags = Flags<typeof MONITOR_OPTIONS>
 
 export const CONFIG_OPTIONS = {
-  '--mail-to <address>': 'who gets every alert (required)',
+  '--mail-to <address>': 'email address that receives all alerts (required)',
   '--smtp <place>': { help: 'HOST:PORT of the mail server', default: 'localhost:25' },
-  '--runbook <url>': { help: "where your people read Plenum's page of alerts", default: 'docs/alerts.md' },
-  '--out <folder>': 'where to write (default: monitoring/ENVIRONMENT)',
-  '--force': 'replace files that differ, and keep them as .old',
+  '--runbook <url>': { help: "URL where your team can read Plenum's alerts documentation", default: 'docs/alerts.md' },
+  '--out <folder>': 'output folder (default: monitoring/ENVIRONMENT)',
+  '--force': 'replace files that differ, saving the previous versions as .old',
 } as const
 export type ConfigFlags = Flags<typeof CONFIG_OPTIONS>

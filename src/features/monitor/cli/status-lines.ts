@@ -1,18 +1,18 @@
-/** Lays out `plenum status` for a terminal of 80 by 24. Pure. */
+/** Formats the output of `plenum status` to fit an 80x24 terminal. Pure. */
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { type SectionName, SECTIONS, type StatusFinding, type StatusSection } from '../model/status.ts'
 
 const WIDTH = 80
-/** Leaves room for the heading, the verdict and the next prompt. */
+/** The line limit for all sections. Leaves room for the heading, the overall result and the next prompt. */
 const MAX_LINES = 19
 const MAX_FINDINGS = 3
 const INDENT = ' '.repeat('ok  Credentials  '.length)
 
 const MARKS = { ok: 'ok', problem: '!!', 'not-checked': '??', note: '--' } as const
 
-/** The command that shows all of a section. */
+/** For each section, the command that shows its full details. */
 const DETAILS: Readonly<Record<SectionName, string>> = {
   server: 'plenum status --json',
   login: 'plenum whoami',
@@ -25,7 +25,7 @@ const DETAILS: Readonly<Record<SectionName, string>> = {
 
 type Style = Pick<Screen, 'calls' | 'paint'>
 
-/** Shortens the longest section until all fit. */
+/** Returns the lines of all sections, shortening the longest section until they fit on the screen. */
 export function statusLines(sections: readonly StatusSection[], style: Style): string[] {
   const laidOut = withRestMerged(sections).map((one) => {
     const shown = Math.min(one.findings.length, MAX_FINDINGS)
@@ -42,7 +42,7 @@ export function statusLines(sections: readonly StatusSection[], style: Style): s
 
 type Titled = StatusSection & { readonly title?: string }
 
-/** The last sections share one line if they were all not checked for the same reason. */
+/** Merges the trailing sections into one line if they were all skipped for the same reason. */
 function withRestMerged(sections: readonly StatusSection[]): readonly Titled[] {
   const reasonOf = ({ state, summary, findings }: StatusSection) =>
     state === 'not-checked' && summary === null ? findings.map(({ message }) => message).join() : undefined
@@ -68,7 +68,10 @@ function sectionLines({ name, title = name, state, summary, findings }: Titled, 
   return texts.flatMap((text) => wrap(style.calls(text))).map((line, index) => (index === 0 ? head : INDENT) + line)
 }
 
-/** Findings with the same hint have it once, below the last of them. */
+/**
+ * Returns a finding's message and hint lines. A hint shared by consecutive findings is shown once, after the last of
+ * them.
+ */
 function textsOf({ state, message, hint }: StatusFinding, index: number, all: readonly StatusFinding[]): string[] {
   const hints = (hint === null || all[index + 1]?.hint === hint ? [] : hint.split('\n')).map(
     (line) => `> ${visible(line)}`,
@@ -86,7 +89,7 @@ function countOf(rest: readonly StatusFinding[], isMore: boolean): string {
   return problems === 0 ? plural(rest.length, 'note') : plural(problems, 'problem')
 }
 
-/** Keeps a command on one line, even a long one, so that it can be copied. */
+/** Wraps text to the terminal width. Never splits a command, even a long one, so that it can be copied. */
 function wrap(text: string): string[] {
   const lines: string[] = []
   for (const word of text.match(/(?:`[^`]*`|\S)+/g) ?? []) {

@@ -1,4 +1,4 @@
-/** `plenum status`. */
+/** `plenum status`: prints the status report, and exits with status 1 if there are problems. */
 import { plural } from '../../../base/text/plural.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
@@ -14,7 +14,7 @@ export async function status(options: GlobalOptions, screen: Screen): Promise<nu
   const problems = sections.flatMap(({ findings }) => findings).filter(({ state }) => state === 'problem').length
   const isWhole = sections.every(({ findings }) => findings.every(({ state }) => state !== 'not-checked'))
   const clean = sections.some(({ state }) => state === 'ok')
-    ? `no problems${isWhole ? '' : ' in what was checked'}`
+    ? `no problems${isWhole ? '' : ' found (some checks were skipped)'}`
     : 'nothing to check yet'
   const verdict = problems > 0 ? plural(problems, 'problem') : clean
   screen.print(`${screen.paint.bold(`${hub.name} (${environment})`)}: ${verdict}\n`)

@@ -1,4 +1,7 @@
-/** The alerts. Each compares one gauge with a limit, so Prometheus and `--once` judge by the same table. Pure. */
+/**
+ * The alert definitions. Each alert compares one gauge with a threshold, so Prometheus and `--once` can evaluate the
+ * same table. Pure.
+ */
 import type { Labels } from '../../../base/text/exposition.ts'
 import type { MetricName, Sample } from './metrics.ts'
 
@@ -6,7 +9,7 @@ export interface Alert {
   readonly name: string
   readonly severity: 'critical' | 'warning'
   readonly when: readonly [metric: MetricName, is: '<' | '>', limit: number, only?: Labels]
-  /** How long Prometheus waits before it fires. */
+  /** How long the condition must hold before Prometheus fires the alert. */
   readonly minutes: number
   readonly summary: string
 }
@@ -28,18 +31,18 @@ export const ALERTS: readonly Alert[] = [
     'PlenumVaultDown',
     ['plenum_vault_serving', '<', 1],
     1,
-    'Vault does not serve, and Airflow may use old values',
+    'Vault is unavailable, and Airflow may be using outdated values',
   ),
   critical('PlenumSealed', ['plenum_node_sealed', '>', 0], 2, 'a node is sealed'),
-  critical('PlenumLookupsFailing', ['plenum_recent_lookup_failures', '>', 0], 0, "Airflow's look-ups fail"),
+  critical('PlenumLookupsFailing', ['plenum_recent_lookup_failures', '>', 0], 0, "Airflow's lookups are failing"),
   critical(
     'PlenumVerifyFailing',
     ['plenum_verify_failures', '>', 0],
     6,
-    'a role does not get what it should, or gets more',
+    'a role has more or less access than it should',
   ),
-  critical('PlenumCredentialEnded', ['plenum_credential_left_seconds', '<', 1], 0, 'a secret-id no longer works'),
-  critical('PlenumBackupProofFailed', ['plenum_backup_proof_failed', '>', 0], 0, 'the proof of a backup failed'),
+  critical('PlenumCredentialEnded', ['plenum_credential_left_seconds', '<', 1], 0, 'a secret ID no longer works'),
+  critical('PlenumBackupProofFailed', ['plenum_backup_proof_failed', '>', 0], 0, 'a backup failed its restore test'),
   critical(
     'PlenumRotationStopped',
     ['plenum_rotation_stopped', '>', 0, { phase: 'replace' }],
@@ -53,14 +56,14 @@ export const ALERTS: readonly Alert[] = [
     0,
     'revoked access may work again after a restore',
   ),
-  warning('PlenumCheckFailed', ['plenum_check_ok', '<', 1], 10, 'a check cannot be made'),
-  warning('PlenumClusterDegraded', ['plenum_cluster_problems', '>', 0], 6, 'a node is away or behind'),
-  warning('PlenumLoginsFailing', ['plenum_recent_login_failures', '>', 0], 0, 'Vault refuses logins'),
+  warning('PlenumCheckFailed', ['plenum_check_ok', '<', 1], 10, 'a check could not run'),
+  warning('PlenumClusterDegraded', ['plenum_cluster_problems', '>', 0], 6, 'a node is unavailable or lagging'),
+  warning('PlenumLoginsFailing', ['plenum_recent_login_failures', '>', 0], 0, 'Vault is rejecting logins'),
   warning(
     'PlenumDatabaseFallback',
     ['plenum_recent_fallbacks', '>', 0, { kind: 'connection' }],
     0,
-    'Airflow may have taken a connection from its database',
+    'Airflow may have read a connection from its database instead of Vault',
   ),
   warning('PlenumDrift', ['plenum_drift', '>', 0], 30, 'Vault differs from plenum.yaml'),
   warning(
@@ -73,13 +76,13 @@ export const ALERTS: readonly Alert[] = [
     'PlenumCredentialEnding',
     ['plenum_credential_left_seconds', '<', 12 * DAY],
     0,
-    'a secret-id has less than 12 days left',
+    'a secret ID expires in less than 12 days',
   ),
   warning(
     'PlenumCertificateEnding',
     ['plenum_certificate_left_seconds', '<', 14 * DAY],
     0,
-    'a certificate has less than 14 days left',
+    'a certificate expires in less than 14 days',
   ),
   warning(
     'PlenumRotationOverdue',
@@ -98,17 +101,17 @@ export const ALERTS: readonly Alert[] = [
     'PlenumLoginUntested',
     ['plenum_login_untested', '>', 0],
     30,
-    'a rotated entry was changed or restored, and not tested since',
+    'a rotated entry has not been tested since it was changed or restored',
   ),
-  warning('PlenumBackupOld', ['plenum_backup_age_seconds', '>', 2 * DAY], 0, 'there is no backup of the last 2 days'),
+  warning('PlenumBackupOld', ['plenum_backup_age_seconds', '>', 2 * DAY], 0, 'no backup was taken in the last 2 days'),
   warning(
     'PlenumBackupUnproven',
     ['plenum_proven_backup_age_seconds', '>', 8 * DAY],
     0,
-    'there is no proven backup of the last 8 days',
+    'no backup from the last 8 days has passed a restore test',
   ),
   warning('PlenumAccessReviewDue', ['plenum_access_review_left_seconds', '<', 0], 0, 'an access review is due'),
-  warning('PlenumSyncFailing', ['plenum_sync_problems', '>', 0], 5, 'sync lags, or waits for somebody'),
+  warning('PlenumSyncFailing', ['plenum_sync_problems', '>', 0], 5, 'sync is lagging or needs manual action'),
 ]
 
 export interface Firing extends Pick<Alert, 'name' | 'severity' | 'summary'>, Pick<Sample, 'labels' | 'notes'> {}
@@ -124,7 +127,7 @@ export function firingOf(samples: readonly Sample[]): Firing[] {
 
 function notesOf({ metric, value, notes }: Sample): readonly string[] {
   if (!metric.endsWith('_seconds') || notes.length > 0) return notes
-  if (!Number.isFinite(value)) return ['there never was one']
-  const word = metric.includes('_age_') ? 'old' : value < 0 ? 'over' : 'left'
+  if (!Number.isFinite(value)) return ['none has ever been recorded']
+  const word = metric.includes('_age_') ? 'old' : value < 0 ? 'overdue' : 'left'
   return [`${Math.abs(value / DAY).toFixed(1)} days ${word}`]
 }

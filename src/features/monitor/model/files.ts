@@ -1,4 +1,4 @@
-/** The files for Prometheus, Alertmanager and Grafana. Pure. */
+/** Generates the configuration files for Prometheus, Alertmanager and Grafana. Pure. */
 import { createHash } from 'node:crypto'
 import { stringify } from 'yaml'
 import type { Project } from '../../../hub/index.ts'
@@ -8,24 +8,27 @@ import { METRICS, type Scope } from './metrics.ts'
 
 const nameOf = ({ hub, environment }: Scope): string => `plenum-${hub}-${environment}`
 
-/** Both programs read YAML 1.1, in which an environment named `no` would be false. */
+/**
+ * Serializes as YAML 1.1, which Prometheus and Alertmanager use. Otherwise an environment named `no` would be read as
+ * false.
+ */
 function yamlText(value: unknown): string {
   return `# Written by \`plenum monitor config\`.\n${stringify(value, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false })}`
 }
 
-/** `runbook` is where people read docs/alerts.md. */
+/** Returns the Prometheus alert rules. `runbook` is the URL where users can read docs/alerts.md. */
 export function rulesText(scope: Scope, runbook: string): string {
   const rule = ({ name, minutes, severity, summary }: Omit<Alert, 'when'>, expr: string) => ({
     alert: name,
     expr,
     for: `${minutes}m`,
     labels: { severity },
-    // An annotation is a template.
+    // Escape `{` in the URL, because Prometheus treats annotations as templates.
     annotations: { summary, runbook_url: `${runbook.replaceAll('{', '%7B')}#${name.toLowerCase()}` },
   })
   const rules = [
     rule(
-      { name: 'PlenumMonitorDown', severity: 'critical', minutes: 5, summary: 'nothing watches the hub' },
+      { name: 'PlenumMonitorDown', severity: 'critical', minutes: 5, summary: 'the hub is not being monitored' },
       `absent(plenum_check_ok${labelsText(scope)})`,
     ),
     ...ALERTS.map(({ when: [metric, is, limit, only], ...alert }) =>
@@ -35,15 +38,15 @@ export function rulesText(scope: Scope, runbook: string): string {
   return yamlText({ groups: [{ name: nameOf(scope), rules }] })
 }
 
-/** It allows no braces, because Alertmanager takes an address for a template. */
+/** Checks an email address. Braces are not allowed, because Alertmanager treats addresses as templates. */
 export function isMailAddress(text: string | undefined): text is string {
   return /^[\w.+'-]+@[\w.-]+$/.test(text ?? '')
 }
 
 export interface Mail {
-  /** Gets every alert. */
+  /** The email address that receives all alerts. */
   readonly mailTo: string
-  /** HOST:PORT */
+  /** The mail server, as HOST:PORT. */
   readonly smtp: string
 }
 
@@ -85,10 +88,10 @@ export function routesText(scope: Scope, projects: readonly Project[], { mailTo,
   })
 }
 
-/** One panel shows the alerts that fire, and one each metric. */
+/** Returns the Grafana dashboard, with one panel for the firing alerts and one panel per metric. */
 export function dashboardText(scope: Scope): string {
   const datasource = { type: 'prometheus', uid: '$datasource' }
-  const shown = [['ALERTS', 'Alerts that fire'] as const, ...Object.entries(METRICS)]
+  const shown = [['ALERTS', 'Firing alerts'] as const, ...Object.entries(METRICS)]
   const panels = shown.map(([metric, title], index) => {
     const series = metric + labelsText(metric === 'ALERTS' ? { ...scope, alertstate: 'firing' } : scope)
     const [isRate, isTime] = [metric.endsWith('_total'), metric.endsWith('_seconds')]
@@ -107,7 +110,7 @@ export function dashboardText(scope: Scope): string {
     }
   })
   const dashboard = {
-    // Grafana allows 40 characters.
+    // Grafana limits a UID to 40 characters.
     uid: `plenum-${createHash('sha256').update(labelsText(scope)).digest('hex').slice(0, 16)}`,
     title: `Plenum: ${scope.hub} (${scope.environment})`,
     schemaVersion: 39,

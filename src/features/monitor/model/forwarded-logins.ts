@@ -1,21 +1,21 @@
 /**
- * Tells a refused login from one that a standby of OpenBao forwarded. The standby cannot write a token, so it logs
- * "invalid request" and passes the login on. The active node then logs its success, with the client's address and port.
- * Pure.
+ * Distinguishes a rejected login from one that an OpenBao standby node forwarded. A standby cannot create a token, so
+ * it logs "invalid request" and forwards the login. The active node then logs a success with the client's address and
+ * port. Pure.
  */
 import type { AuditRecord } from '../../../core/audit-log/index.ts'
 
-/** Allows for the nodes' clocks to differ. */
+/** The size of the time slots used to match records, which allows for clock skew between nodes. */
 const SLOT_MS = 30_000
 /** How long the active node's log may take to arrive. */
 const GRACE_MS = 120_000
 
 export class ForwardedLogins {
   readonly #successes = new Map<string, number>()
-  /** By request, so that a pass which is made again adds nothing. */
+  /** The failures that await a decision, keyed by request so that a retried pass adds no duplicates. */
   readonly #held = new Map<string, AuditRecord>()
 
-  /** Returns true for a failure that `refused` decides about later. */
+  /** Tracks a record. Returns true if it is a failure that may have been forwarded, which `refused` resolves later. */
   holds(record: AuditRecord): boolean {
     if (record.isLogin) this.#successes.set(keyOf(record, 0), record.time)
     if (record.mayBeForwarded !== true) return false
@@ -23,7 +23,7 @@ export class ForwardedLogins {
     return true
   }
 
-  /** Returns, once, each held failure for which no success has appeared. */
+  /** Returns the held failures that got no matching success within the grace period. Each is returned only once. */
   refused(now: number): AuditRecord[] {
     const refused: AuditRecord[] = []
     for (const [key, record] of this.#held) {

@@ -1,8 +1,9 @@
 /**
- * Counts Airflow's look-ups in audit records. Pure.
+ * Counts Airflow's lookups in audit records. Pure.
  *
- * Airflow swallows every failure of Vault and asks its environment and database next. So each look-up that Vault did not
- * answer is a possible fall-back. It is a failure too, unless it merely missed a name that nobody declared.
+ * Airflow ignores any Vault failure and falls back to its environment variables and database. Every lookup that gets no
+ * value from Vault is therefore a possible fallback. It also counts as a failure, unless it was only a miss for an
+ * undeclared name.
  */
 import type { AuditRecord } from '../../../core/audit-log/index.ts'
 import {
@@ -18,7 +19,7 @@ import {
 import { NO_SUCH } from '../../../core/verify/checks.ts'
 import { type Sample, sample } from './metrics.ts'
 
-/** Makes the function that says which series a record adds to. */
+/** Returns a function that maps an audit record to the metric samples that it increments. */
 export function lookupJudge(hub: Hub, access: HubAccess): (record: AuditRecord) => Sample[] {
   const readers = readersOf(access)
   const logins = new Set(readers.map((role) => `auth/${placeOfRole(role).mount}/login`))
@@ -40,30 +41,30 @@ export function lookupJudge(hub: Hub, access: HubAccess): (record: AuditRecord) 
   return ({ who, path, operation, outcome, isProbe }) => {
     if (isProbe === true) return []
     if (logins.has(path) && outcome !== 'ok')
-      return [sample('plenum_recent_login_failures', 1, {}, [`the last came from ${who.address}`])]
+      return [sample('plenum_recent_login_failures', 1, {}, [`most recent attempt from ${who.address}`])]
     if (operation !== 'read') return []
     const folder = who.policies.flatMap((name) => folders.get(name) ?? []).find(({ start }) => path.startsWith(start))
-    // After a miss in a team's folder Airflow asks the shared one.
+    // Ignore a miss in a team's folder, because Airflow tries the shared folder next.
     if (folder === undefined || (outcome === 'empty' && !folder.isLast)) return []
     const { kind, team, start, purpose } = folder
     const id = path.slice(start.length)
     if (id === NO_SUCH) return []
     const entry = declared.get(`${kind}:${id}`)
-    // The wall between teams holds. `plenum verify` tries that too.
+    // A miss for another team's entry means that team isolation works. `plenum verify` also makes such lookups.
     if (outcome === 'empty' && entry !== undefined && !isMeantFor(purpose, entry)) return []
     const owner = entry?.project
     const project = team ?? owner ?? ''
     const reason = outcome !== 'empty' ? outcome : owner === undefined ? 'undeclared' : 'missing'
     const total = sample('plenum_lookups_total', 1, { project, outcome: reason })
     if (reason === 'ok') return [total]
-    const notes = [`the last was ${kind} ${id.slice(0, 250)}`]
+    const notes = [`most recent: ${kind} ${id.slice(0, 250)}`]
     const failed =
       reason === 'undeclared' ? [] : [sample('plenum_recent_lookup_failures', 1, { project, reason }, notes)]
     return [total, sample('plenum_recent_fallbacks', 1, { project, kind }, notes), ...failed]
   }
 }
 
-/** These are there before anything has happened, so that a healthy hub shows zeros. */
+/** Initial samples, so that a healthy hub reports zeros instead of missing series. */
 const ZEROS = [
   sample('plenum_lookups_total', 0, { project: '', outcome: 'ok' }),
   sample('plenum_recent_lookup_failures', 0, { project: '', reason: 'failed' }),
@@ -72,10 +73,13 @@ const ZEROS = [
 ]
 const SLICES = 60
 
-/** Adds up counters for good, and gauges over a window. It keeps the window in slices, whatever the traffic. */
+/**
+ * Accumulates counters indefinitely, and gauges over a sliding window. The window is stored as a fixed number of
+ * slices, regardless of traffic.
+ */
 export class Tally {
   readonly #windowMs: number
-  /** By the time until which they count. */
+  /** The slices, keyed by the time at which they leave the window. */
   readonly #slices = new Map<number, Map<string, Sample>>()
 
   constructor(windowMs: number) {

@@ -1,5 +1,5 @@
 /**
- * The report of `plenum status`, and the wording of the monitor's alerts in it. Pure.
+ * Builds the findings of `plenum status`, including its messages for the monitor's alerts. Pure.
  *
  * Invariant: a section is `ok` only if all of it was checked.
  */
@@ -24,7 +24,7 @@ export const problem = (message: string, hint?: string): StatusFinding => ({
 export const note = (message: string, hint?: string): StatusFinding => ({ state: 'note', message, hint: hint ?? null })
 export const notChecked = (message: string): StatusFinding => ({ state: 'not-checked', message, hint: null })
 
-/** Adds `-e` to the commands that the findings name, as the screen does for `plenum status`. */
+/** Adds `-e` to the commands mentioned in the findings, as the terminal output of `plenum status` does. */
 export function withEnvironment(sections: readonly StatusSection[], environment: string): StatusSection[] {
   const calls = callsOfHub({ environment })
   return sections.map((one) => ({
@@ -37,7 +37,10 @@ export function withEnvironment(sections: readonly StatusSection[], environment:
   }))
 }
 
-/** `subject` is the alert's entry, role or certificate as a command takes it. */
+/**
+ * Builds the message and hint for an alert. `subject` is the alert's entry, role or certificate, written as a command
+ * argument.
+ */
 type Wording = (subject: string, detail: string) => readonly [message: string, hint: string]
 
 const RENEW = 'run `plenum credentials renew`'
@@ -47,28 +50,28 @@ const WORDING: Readonly<Record<string, Wording>> = {
   PlenumCredentialEnded: (role) => [`the secret ID of ${role} no longer works`, RENEW],
   PlenumCredentialEnding: (role, left) => [
     `the secret ID of ${role} expires soon (${left})`,
-    `${RENEW}; once its users have the new one, \`plenum credentials retire ${role}\``,
+    `${RENEW}; once all clients have the new ID, run \`plenum credentials retire ${role}\``,
   ],
   PlenumCertificateEnding: (name, left) => [
     `the certificate ${name} must be replaced (${left})`,
-    '`plenum cluster renew` replaces those that Plenum issued; `plenum credentials` lists all',
+    'run `plenum cluster renew` for certificates that Plenum issued; `plenum credentials` lists all certificates',
   ],
-  PlenumRotationOverdue: (entry, over) => [`${entry} is due (${over})`, `run \`plenum rotate ${entry}\``],
+  PlenumRotationOverdue: (entry, over) => [`${entry} is due for rotation (${over})`, `run \`plenum rotate ${entry}\``],
   PlenumRotationStopped: (entry, fix) => [`the rotation of ${entry} stopped halfway`, fix],
   PlenumRotationUnfinished: (entry, fix) => [`the old value of ${entry} may still work`, fix],
   PlenumLoginStale: (entry, fix) => [`the provider rejects the value of ${entry}`, fix],
   PlenumLoginExpiring: (entry, fix) => [`the password of ${entry} expires before its next rotation`, fix],
-  PlenumLoginUntested: (entry, fix) => [`${entry} was changed, and not tested since`, fix],
+  PlenumLoginUntested: (entry, fix) => [`${entry} has not been tested since it was changed`, fix],
   PlenumBackupOld: (_, detail) => [`no recent backup: ${detail}`, BACK_UP],
   PlenumBackupUnproven: (_, detail) => [`no recent restore test: ${detail}`, BACK_UP],
   PlenumBackupProofFailed: (_, detail) => [`the restore test failed: ${detail}`, BACK_UP],
   PlenumRestoreUnfinished: () => [
     'a restore is unfinished, so revoked access may work again',
-    'repeat the same `plenum backup restore` on the machine that began it',
+    'run the same `plenum backup restore` again on the machine that started it',
   ],
 }
 
-/** An expired secret ID also expires soon, which is not reported again. */
+/** Converts firing alerts to findings. Omits the "expires soon" alert for a secret ID that has already expired. */
 export function alertFindings(alerts: readonly Firing[], nameOfEntry: (address: string) => string): StatusFinding[] {
   const ended = new Set(
     alerts.flatMap(({ name, labels }) => (name === 'PlenumCredentialEnded' ? [labels['role']] : [])),
@@ -88,7 +91,7 @@ const UNITS = [
   ['minute', 60],
 ] as const
 
-/** `3 days`, rounded down. */
+/** Formats a duration in its largest unit, rounded down, such as `3 days`. */
 export function spanText(seconds: number): string {
   const [unit, size] = UNITS.find(([, one]) => seconds >= one) ?? []
   return unit === undefined ? 'less than a minute' : plural(Math.floor(seconds / size), unit)

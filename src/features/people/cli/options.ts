@@ -6,21 +6,21 @@ import { YES } from '../../../terminal/shared-options.ts'
 const ROLES = ['review', 'read', 'replace', 'edit'] as const
 const ROLE = {
   '--role <role>': {
-    help: 'review sees no values; read reads them; replace writes them unseen; edit reads and writes them (required)',
+    help: 'review: no values; read: read values; replace: write without reading; edit: read and write (required)',
     choices: ROLES,
   },
-  '--right <role>': { help: 'the earlier name of --role', choices: ROLES, conflicts: ['role'], hidden: true },
-  '--project <name>': { help: 'the project that the role is for', repeat: true },
-  '--all-projects': { help: 'the role is for the whole hub, future projects included', conflicts: ['project'] },
+  '--right <role>': { help: 'former name of --role', choices: ROLES, conflicts: ['role'], hidden: true },
+  '--project <name>': { help: 'the project that the role applies to', repeat: true },
+  '--all-projects': { help: 'grant the role in all projects, including future ones', conflicts: ['project'] },
 } as const
 const GROUP = {
-  '--group': "the name is a group of the Vault's OIDC; needs an administrator's token",
-  '--oidc-mount <path>': { help: 'the OIDC method of the group, if Vault has several', implies: { group: true } },
+  '--group': "treat the name as an OIDC group; requires an administrator's token",
+  '--oidc-mount <path>': { help: "the group's OIDC auth method, if Vault has several", implies: { group: true } },
 } as const
 const PAGE_URL = {
-  '--url <address>': { help: 'where people open the page (default: http://127.0.0.1:8190)', env: 'PLENUM_UI_URL' },
+  '--url <address>': { help: 'URL of the web UI (default: http://127.0.0.1:8190)', env: 'PLENUM_UI_URL' },
 } as const
-const VALID = { help: 'how long the link works (default: 24h)', parse: parseDuration } as const
+const VALID = { help: 'how long the link is valid (default: 24h)', parse: parseDuration } as const
 
 export const ADD_OPTIONS = {
   ...ROLE,

@@ -1,4 +1,4 @@
-/** `plenum people`: lists who has access; its subcommands show a change, ask, and make it. */
+/** `plenum people`: lists who has access. Its subcommands show a change, ask for confirmation and apply it. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { ADMINISTRATORS } from '../../../hub/index.ts'
 import { PERSON_ROLES } from '../../../hub/people-roles.ts'
@@ -27,11 +27,11 @@ export async function people(options: GlobalOptions, screen: Screen): Promise<nu
   })
   for (const line of table(rows, { minWidths: ['person'.length] })) screen.print(line)
   if (holders.length + hidden.length === 0)
-    screen.say('nobody has been given access yet: `plenum people add NAME --role edit --project PROJECT`')
+    screen.say('no one has access yet: grant it with `plenum people add NAME --role edit --project PROJECT`')
   for (const mount of hidden)
     screen.warn(
-      `this token may not see the ${mount === ADMINISTRATORS.mount ? 'administrators' : 'groups'} of auth/${mount}`,
-      "an administrator's token lists them too",
+      `this token is not allowed to list the ${mount === ADMINISTRATORS.mount ? 'administrators' : 'groups'} of auth/${mount}`,
+      "use an administrator's token to list them",
     )
   const withRoles = holders.map((one) => ({
     ...one,
@@ -42,7 +42,7 @@ export async function people(options: GlobalOptions, screen: Screen): Promise<nu
 }
 
 function describePolicy(name: string): string {
-  return name === ADMINISTRATORS.policy ? `everything (policy ${name})` : `policy ${name}`
+  return name === ADMINISTRATORS.policy ? `full access (policy ${name})` : `policy ${name}`
 }
 
 export function grant(kind: 'add' | 'change', name: string, options: AddFlags, screen: Screen): Promise<number> {
@@ -69,7 +69,9 @@ export async function changeAccess(
   screen.document({ ...changed, link: shown })
   if (link === undefined) screen.say(outcomeText(changed, name, group))
   else {
-    screen.say(`Send ${name} this single-use invite link, privately (expires ${isoMinute(link.expiresAt)}):`)
+    screen.say(
+      `Send ${name} this single-use invite link over a private channel (expires ${isoMinute(link.expiresAt)}):`,
+    )
     screen.print(link.url.reveal())
     for (const line of inviteSteps(hub, name, link.vaultAddress, url)) screen.say(line)
   }
@@ -81,8 +83,8 @@ function outcomeText({ outcome }: Changed, name: string, isGroup: boolean): stri
     case 'declined':
       return 'nothing was changed'
     case 'unchanged':
-      return `${name} has this role already${isGroup ? '' : `; \`plenum people link ${name}\` makes a new link`}`
+      return `${name} already has this role${isGroup ? '' : `; run \`plenum people link ${name}\` for a new invite link`}`
     case 'changed':
-      return isGroup ? 'done; what was taken is gone at once, also for members who are signed in' : 'done'
+      return isGroup ? 'done; any removed access ends immediately, even for members who are logged in' : 'done'
   }
 }

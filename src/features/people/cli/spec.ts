@@ -2,15 +2,14 @@
 import { defineCommand } from '../../../terminal/command.ts'
 import { ADD_OPTIONS, CHANGE_OPTIONS, LINK_OPTIONS, REMOVE_OPTIONS } from './options.ts'
 
-const NAME = { '<name>': 'the name that the person signs in with' } as const
+const NAME = { '<name>': "the person's username" } as const
 
 const commands = () => import('./people.ts')
 
 const LIST = defineCommand({
   name: 'list',
   summary: 'List who has access (the default)',
-  description:
-    'Lists the people and OIDC groups that were given access to this environment of the hub, with their roles.',
+  description: 'Lists the people and OIDC groups that have access to this environment of the hub, and their roles.',
   examples: ['plenum people list -e prod --json'],
   run: async (options, screen) => (await commands()).people(options, screen),
 })
@@ -27,7 +26,7 @@ export const PEOPLE_COMMAND = defineCommand({
       name: 'add',
       summary: 'Give a person or group a role',
       description:
-        'Gives a role in the named projects, and leaves roles in others as they are. For a new person it prints a one-time link, with which they set their own password.',
+        'Grants a role in the specified projects, without changing roles in other projects. For a new person, prints a single-use invite link that lets them set their own password.',
       arguments: NAME,
       options: ADD_OPTIONS,
       examples: [
@@ -39,7 +38,8 @@ export const PEOPLE_COMMAND = defineCommand({
     defineCommand({
       name: 'change',
       summary: 'Replace all roles of a person or group',
-      description: 'Gives this right and takes all others in the hub away, at once. A person has to sign in again.',
+      description:
+        'Grants this role and immediately removes all other roles in the hub. A person must then log in again.',
       arguments: NAME,
       options: CHANGE_OPTIONS,
       examples: ['plenum people change analyst --role replace --project trading'],
@@ -48,7 +48,8 @@ export const PEOPLE_COMMAND = defineCommand({
     defineCommand({
       name: 'link',
       summary: 'Create a new invite link, for a forgotten password',
-      description: "Prints a new one-time link. The person's password, sessions and earlier links stop working.",
+      description:
+        "Prints a new single-use invite link. The person's password, sessions and earlier links stop working.",
       arguments: NAME,
       options: LINK_OPTIONS,
       examples: ['plenum people link analyst'],
@@ -58,7 +59,7 @@ export const PEOPLE_COMMAND = defineCommand({
     defineCommand({
       name: 'remove',
       summary: 'Remove all access of a person or group',
-      description: "Removes a person and ends their sessions, or takes this hub's rights from a group.",
+      description: "Removes a person and revokes their sessions, or removes a group's roles in this hub.",
       arguments: NAME,
       options: REMOVE_OPTIONS,
       examples: ['plenum people remove analyst', 'plenum people remove security --group -e prod'],

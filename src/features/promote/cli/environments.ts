@@ -18,8 +18,8 @@ export async function promoteCommand(ids: readonly string[], options: PromoteFla
   const show = (plan: PromotionPlan): void => screen.print(promotionText(plan, screen.paint, all))
   const approve = async (plan: PromotionPlan): Promise<boolean> => {
     show(plan)
-    const question = `Write this to environment ${plan.to} at ${plan.address}?`
-    return confirmOrFail({ question, refusal: `writing to ${plan.to} needs` }, options, screen)
+    const question = `Write these changes to environment ${plan.to} at ${plan.address}?`
+    return confirmOrFail({ question }, options, screen)
   }
   const promotion = await interruptible((signal) =>
     promote(from, to, { ...options, ids, approve, observer: screen, signal }),
@@ -36,18 +36,18 @@ function report({ plan, status, verified, failed, left }: Promotion, screen: Scr
     return 1
   }
   for (const { address, message, hint, code } of failed) screen.fail(visible(`${address}: ${message}`), hint, code)
-  if (verified.length > 0) screen.say(`${entries(verified.length)} written to ${plan.to} and read back`)
+  if (verified.length > 0) screen.say(`${entries(verified.length)} written to ${plan.to} and verified`)
   if (status === 'done' && plan.steps.some(({ action }) => action === 'update'))
-    screen.say(`\`plenum restore ID VERSION -e ${plan.to}\` brings an earlier value back`)
+    screen.say(`to restore an earlier value, run \`plenum restore ID VERSION -e ${plan.to}\``)
   if (status === 'unfinished')
     screen.fail(
-      `${entries(failed.length + left)} left; one that was cut off may have an older version as its newest`,
-      'run it again: it goes on where it stopped',
+      `${entries(failed.length + left)} not promoted; a partly copied entry may have an old value as its latest version`,
+      'run the command again to resume',
       'promotion-unfinished',
     )
   const held = plan.steps.filter(({ action }) => action === 'conflict' || action === 'blocked').length
   if (held > 0)
-    screen.fail(`${entries(held)} in conflict or blocked, and left alone`, 'the plan says why', 'promotion-held')
+    screen.fail(`skipped ${entries(held)} in conflict or blocked`, 'see the plan for the reasons', 'promotion-held')
   if (held > 0 || status === 'unfinished') return 1
   return status === 'planned' ? 3 : 0
 }
@@ -62,10 +62,13 @@ export async function compareCommand(names: readonly string[], options: CompareF
   screen.document(comparison)
   const isMissing = comparison.entries.some(({ cells }) => cells.includes('missing'))
   const isShared = comparison.sharedSecrets.length > 0
-  if (isMissing) screen.say('`plenum apply -e ENV` writes what plenum.yaml decides; `plenum promote` copies the rest')
+  if (isMissing)
+    screen.say(
+      'to add missing entries, run `plenum apply -e ENV` for values defined by plenum.yaml and `plenum promote` for the rest',
+    )
   if (isShared)
     screen.say(
-      '`plenum set ID FIELD -e ENV` gives an environment a secret of its own; an env reference needs its own env_files first',
+      'to give an environment its own secret, run `plenum set ID FIELD -e ENV`; if the field is an env reference, first give the environment its own env_files',
     )
   return isMissing || isShared ? 1 : 0
 }

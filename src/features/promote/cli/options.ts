@@ -4,16 +4,16 @@ import type { Flags } from '../../../terminal/globals.ts'
 const PROJECT = { '--project <name>': 'only the entries of this project' } as const
 
 export const PROMOTE_OPTIONS = {
-  '--from <environment>': { help: 'the environment that is read', required: true },
-  '--to <environment>': { help: 'the environment that is written', required: true },
+  '--from <environment>': { help: 'the source environment', required: true },
+  '--to <environment>': { help: 'the target environment', required: true },
   ...PROJECT,
-  '--newest': 'only the newest version of each entry',
-  '--overwrite': 'also replace values that the target has of its own',
-  '--dry-run': 'only show the plan; exit status 3 if it has changes',
-  '--all': 'show every line of a long plan',
-  '-y, --yes': 'do not ask',
+  '--newest': 'copy only the latest version of each entry',
+  '--overwrite': 'also overwrite values that were set directly in the target',
+  '--dry-run': 'only show the plan; exit with status 3 if there are changes',
+  '--all': 'do not shorten a long plan',
+  '-y, --yes': 'do not ask for confirmation',
 } as const
 export type PromoteFlags = Flags<typeof PROMOTE_OPTIONS>
 
-export const COMPARE_OPTIONS = { ...PROJECT, '--all': 'also show the entries that are equal everywhere' } as const
+export const COMPARE_OPTIONS = { ...PROJECT, '--all': 'also show entries that are equal in all environments' } as const
 export type CompareFlags = Flags<typeof COMPARE_OPTIONS>

@@ -1,4 +1,4 @@
-/** The plan of a promotion and a comparison of environments, as people read them. Pure. */
+/** Formats promotion plans and environment comparisons for the terminal. Pure. */
 import type { ComparedEntry, EnvironmentComparison, SecretPlace } from '../../../hub/comparison.ts'
 import type { PromotionStep } from '../plan-entry.ts'
 import type { PromotionPlan } from '../promote.ts'
@@ -10,7 +10,7 @@ import { plural } from '../../../base/text/plural.ts'
 const ACTIONS: readonly (readonly [PromotionStep['action'], sign: string, Row['tone'], counted: string])[] = [
   ['update', '~', 'warn', 'to change'],
   ['create', '+', 'good', 'to add'],
-  ['mark', '=', 'dim', 'to mark'],
+  ['mark', '=', 'dim', 'metadata only'],
   ['conflict', '!', 'warn', 'in conflict'],
   ['blocked', 'x', 'bad', 'blocked'],
   ['skip', '?', 'dim', 'not promoted'],
@@ -34,17 +34,20 @@ export function promotionText(plan: PromotionPlan, paint: Paint, all: boolean): 
 
 function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, 'text' | 'note' | 'hint'> {
   const { action, reason, follows, versions, gone, leavesHistory, fields, own, returns = [] } = step
-  if (action === 'mark') return { text: 'has its value, and gets its metadata', note: '', hint: '' }
+  if (action === 'mark') return { text: 'value is up to date; only metadata will be written', note: '', hint: '' }
   if (reason !== null && returns.length > 0) return { text: visible(reason), note: '', hint: returnsHint(returns) }
   if (reason !== null) {
-    const hint = action === 'conflict' ? '--overwrite writes the next version; an override keeps a value apart' : ''
+    const hint =
+      action === 'conflict'
+        ? 'pass --overwrite to write a new version, or declare an override to keep a separate value'
+        : ''
     return { text: visible(fields.length === 0 ? reason : `${reason}: ${fields.join(', ')}`), note: '', hint }
   }
   const parts = [
-    versions.length === 0 ? `as ${to} declares it` : plural(versions.length, 'version'),
+    versions.length === 0 ? `as declared for ${to}` : plural(versions.length, 'version'),
     fields.length > 0 && `changes ${fields.join(', ')}`,
-    versions.length > 0 && own.length > 0 && `${own.join(', ')} as ${to} declares`,
-    gone.length > 0 && `without ${gone.length === 1 ? 'version' : 'versions'} ${gone.join(', ')}, deleted in ${from}`,
+    versions.length > 0 && own.length > 0 && `${own.join(', ')} as declared for ${to}`,
+    gone.length > 0 && `skips ${gone.length === 1 ? 'version' : 'versions'} ${gone.join(', ')} (deleted in ${from})`,
     leavesHistory && `${to} keeps its own history`,
   ]
   const note = follows === 0 ? '' : `(version ${follows} -> ${follows + Math.max(1, versions.length)})`
@@ -64,13 +67,13 @@ export function comparisonText(
     differing.join(', '),
   ])
   const missing = entries.filter(({ cells }) => cells.includes('missing')).length
-  const summary = `${plural(entries.length, 'entry', 'entries')}: ${entries.length - unequal.length} equal, ${unequal.length - missing} different, ${missing} missing somewhere; ${plural(sharedSecrets.length, 'secret')} shared`
+  const summary = `${plural(entries.length, 'entry', 'entries')}: ${entries.length - unequal.length} equal, ${unequal.length - missing} different, ${missing} missing in some environments; ${plural(sharedSecrets.length, 'secret')} shared`
   const blocks = [
     rows.length === 0
       ? []
       : [
           ...table([['KIND', 'ID', ...environments, 'DIFFERS IN'], ...rows]),
-          paint.dim('same letter: same value; -: not declared there'),
+          paint.dim('Equal values have the same letter. "-" means not declared in that environment.'),
         ],
     sharedSecrets.map((places) => `${paint.warn('!')} same secret: ${placesText(places)}`),
     [paint.bold(summary)],

@@ -8,7 +8,7 @@ export const PROMOTE_COMMAND = defineCommand({
   name: 'promote',
   summary: 'Copy entries from one environment to another',
   description:
-    'Shows a plan between two Vaults, asks, writes, and reads every version back. No value is shown or written to a file. What an environment overrides stays its own, and nothing is deleted. A second run finishes one that was cut off.',
+    "Shows a plan for copying entries between two Vaults, asks for confirmation, writes the entries and verifies every version. Values are never shown or written to a file. An environment's overrides are preserved, and nothing is deleted. If interrupted, run it again to finish.",
   arguments: { '[id...]': 'entries to promote (default: all)' },
   options: PROMOTE_OPTIONS,
   examples: ['plenum promote --from dev --to prod', 'plenum promote --from staging --to prod --newest warehouse'],
@@ -17,10 +17,10 @@ export const PROMOTE_COMMAND = defineCommand({
 
 export const COMPARE_COMMAND = defineCommand({
   name: 'compare',
-  summary: 'Find entries that environments lack, and secrets they share',
+  summary: 'Find missing entries and shared secrets across environments',
   description:
-    'Compares the newest versions by keyed digests, and shows no value. Exit status 1 if an entry is missing somewhere, or a secret is the same in two environments.',
-  arguments: { '<environment...>': 'two or more environments of plenum.yaml' },
+    'Compares the latest versions using keyed digests, without showing any values. Exits with status 1 if an entry is missing from an environment, or if two environments use the same secret.',
+  arguments: { '<environment...>': 'two or more environments from plenum.yaml' },
   options: COMPARE_OPTIONS,
   examples: ['plenum compare dev staging prod', 'plenum compare dev prod --project trading --json'],
   run: async (options, screen, { environment }) => (await commands()).compareCommand(environment, options, screen),

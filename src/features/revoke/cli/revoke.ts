@@ -1,4 +1,4 @@
-/** `plenum revoke`: revokes, drills, lifts or lists, and says what is left to do. */
+/** `plenum revoke`: performs, simulates (`--drill`), lifts or lists revocations, and reports the remaining steps. */
 import { shellQuote } from '../../../airflow/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
@@ -21,9 +21,9 @@ import { NO_SCRIPT } from '../for-administrator.ts'
 export async function revokeCommand(name: string | undefined, options: RevokeFlags, screen: Screen): Promise<number> {
   const { drill = false, lift = false, atOnce = false, yes = false, since, auditLog } = options
   const wrong = (text: string) => wrongCall(text, 'see `plenum revoke --help`')
-  if (atOnce && !lift) throw wrong('--at-once needs --lift')
+  if (atOnce && !lift) throw wrong('--at-once requires --lift')
   if (name === undefined && (drill || lift || yes || since !== undefined))
-    throw wrong('name a project, role, person or entry')
+    throw wrong('missing name: specify a project, role, person or entry')
   const hub = openHub(options, screen, 'unchecked')
   const noScript = (): void => {
     if (name !== undefined && !drill && isConfined(hub.target) && screen.io.stdout.isTTY !== true)
@@ -51,10 +51,10 @@ export async function revokeCommand(name: string | undefined, options: RevokeFla
 
 function sayList(revocations: readonly Revocation[], screen: Screen): number {
   screen.document({ revocations })
-  if (revocations.length === 0) screen.say('nothing is revoked; `plenum revoke --help` says how')
+  if (revocations.length === 0) screen.say('no active revocations; see `plenum revoke --help` for usage')
   for (const { of, at, safeAt, isPending } of revocations)
     screen.print(
-      `${visible(of)}  since ${isoSecond(at)}  ${safeAt === undefined || isPending ? 'not finished: revoke it again' : `can be lifted from ${isoSecond(safeAt)}`}`,
+      `${visible(of)}  since ${isoSecond(at)}  ${safeAt === undefined || isPending ? 'not finished: revoke it again' : `can be lifted after ${isoSecond(safeAt)}`}`,
     )
   return 0
 }
@@ -62,22 +62,30 @@ function sayList(revocations: readonly Revocation[], screen: Screen): number {
 function sayLifted(lifted: Lifted, screen: Screen): number {
   screen.document(lifted)
   if (lifted.commands !== undefined) {
-    const then = lifted.next.map((call) => `; then \`${call}\` issues new credentials`).join('')
-    return sayPending(lifted.commands, 'NOT lifted yet: a confined token may not write policies', then, screen)
+    const then = lifted.next.map((call) => `; then run \`${call}\` to issue new credentials`).join('')
+    return sayPending(
+      lifted.commands,
+      'the revocation is NOT lifted yet: a confined token cannot write policies',
+      then,
+      screen,
+    )
   }
   screen.say(
     [
       lifted.isWithdrawn ? 'withdrawn' : 'lifted',
-      ...lifted.next.map((call) => `\`${call}\` issues new credentials`),
+      ...lifted.next.map((call) => `run \`${call}\` to issue new credentials`),
     ].join('; '),
   )
   return 0
 }
 
-/** Only the script goes to stdout, so that it can be saved or piped. */
+/**
+ * Prints the administrator's script and reports that it must be run. Only the script goes to stdout, so that it can be
+ * saved or piped.
+ */
 function sayPending(commands: string, text: string, then: string, screen: Screen): number {
   screen.verbatim(commands)
-  screen.fail(text, `have Vault's administrator run the printed commands${then}`, 'administrator-needed')
+  screen.fail(text, `ask a Vault administrator to run the printed commands${then}`, 'administrator-needed')
   return 1
 }
 
@@ -94,33 +102,33 @@ function sayRevoked(revoked: Revoked, screen: Screen): number {
     )
   const seconds = `${Math.max(0.1, revoked.milliseconds / 1000).toFixed(1)} s`
   const counts =
-    of.startsWith('role:') || of.startsWith('project:') ? ` (secret_ids: ${secretIds}, service tokens: ${tokens})` : ''
+    of.startsWith('role:') || of.startsWith('project:') ? ` (secret IDs: ${secretIds}, service tokens: ${tokens})` : ''
   screen.document({ ...revoked, readers: readers ?? null })
   if (revoked.commands !== undefined)
     return sayPending(
       revoked.commands,
       `${visible(of)} is NOT revoked yet: ${plural(secretIds, 'secret ID')} destroyed, but existing tokens still work, and nothing was rotated`,
-      `; then run \`plenum revoke ${visible(shellQuote(of))}\` again, which rotates and reports`,
+      `; then run \`plenum revoke ${visible(shellQuote(of))}\` again to rotate the secrets and get the report`,
       screen,
     )
-  if (isDrill) section('a drill: nothing was changed. Without --drill this would:', steps)
+  if (isDrill) section('drill: nothing was changed. Without --drill, this command would:', steps)
   screen.print(
     isDrill
-      ? `it would take about ${seconds}${counts}, and then the rotations`
-      : `${visible(of)} is revoked, in ${seconds}${counts}`,
+      ? `the revocation would take about ${seconds}${counts}, plus the time for rotations`
+      : `${visible(of)} was revoked in ${seconds}${counts}`,
   )
   if (batchTokensEndAt !== undefined)
     screen.print(
-      `batch tokens cannot be ended: the denial ${isDrill ? 'would have' : 'has'} to stay until ${isoSecond(batchTokensEndAt)}`,
+      `batch tokens cannot be revoked, so the revocation ${isDrill ? 'would have to' : 'must'} stay in force until ${isoSecond(batchTokensEndAt)}`,
     )
   section(
-    'within reach:',
+    'exposed entries:',
     reach.flatMap(({ entry, text, sources }) => [`${entry}  ${text}`, ...sources.map((line) => `  ${line}`)]),
   )
   if (readers === undefined)
     screen.warn(
-      'who read them is unknown: no audit log can be read here',
-      `run it with --drill --audit-log FILE${of.startsWith('person:') ? ', before `plenum people remove`' : ''}`,
+      'cannot determine who read the exposed entries: no audit log is available on this machine',
+      `run this command with --drill --audit-log FILE${of.startsWith('person:') ? ', before you run `plenum people remove`' : ''}`,
     )
   else
     section(
@@ -131,17 +139,17 @@ function sayRevoked(revoked: Revoked, screen: Screen): number {
       ),
     )
   if (issued.length > 0) {
-    section('secret IDs that STILL WORK, and that they may have:', table(issued.map(secretIdRow)))
+    section('secret IDs that STILL WORK and that the revoked user may have:', table(issued.map(secretIdRow)))
     section('to replace them without an outage:', [
-      '1. `plenum up` issues new ones on this machine (`plenum cluster harden` also those of the timers), and `plenum credentials renew ROLE` replaces one that it has',
-      '2. copy them to where they are used, and restart those processes',
-      '3. `plenum credentials retire` ends the old ones, chosen by --accessor, --machine or --issuer; it warns if this Vault may lock the role when an old one is used',
+      '1. Issue new secret IDs: `plenum up` issues them on this machine, `plenum cluster harden` also covers the timers, and `plenum credentials renew ROLE` replaces an ID that this machine already has',
+      '2. Copy the new IDs to where they are used, and restart those processes',
+      '3. Revoke the old IDs with `plenum credentials retire` and --accessor, --machine or --issuer. It warns if using an old ID could lock the role in this Vault',
     ])
   }
   for (const what of notEnded)
     screen.fail(
-      `this token may not end ${what}`,
-      'run `plenum apply` as the operator, whose policy may lack newer rules, and then this again',
+      `this token is not allowed to revoke ${what}`,
+      "the operator's policy may be out of date: run `plenum apply` as the operator, then run this command again",
       'revocation-denied',
     )
   if (!isDrill) screen.say(liftHint(of))

@@ -7,22 +7,22 @@ import { AUDIT_LOG, YES } from '../../../terminal/shared-options.ts'
 
 function parseAfter(text: string): number {
   const ms = durationMs(text)
-  if (ms === undefined) throw new InvalidArgumentError('A time is a number with its unit: 0s, 30m, 12h, 7d.')
+  if (ms === undefined) throw new InvalidArgumentError('Expected a number with a unit, such as 0s, 30m, 12h or 7d.')
   return ms
 }
 
 export const ROTATE_OPTIONS = {
-  '--due': { help: 'all that are due or unfinished', conflicts: ['wait', 'retired', 'abandon'] },
+  '--due': { help: 'rotate all entries that are due or unfinished', conflicts: ['wait', 'retired', 'abandon'] },
   '--check': {
-    help: 'test the stored values at their providers, and rotate nothing',
+    help: 'test the stored values at their providers without rotating',
     conflicts: ['due', 'wait', 'after', 'retired', 'abandon'],
   },
-  '--tested': 'with --check, by hand: you have tested the value, and it works',
-  '--wait': 'stay until the old value is retired',
+  '--tested': 'with --check and `by: hand`: confirm that you tested the value and it works',
+  '--wait': 'wait until the old value is retired',
   '--after <time>': { help: 'retire the old value after this time, EVEN IF it is in use', parse: parseAfter },
-  '--retired': 'by hand: you have ended the old value at its provider',
+  '--retired': 'with `by: hand`: confirm that you revoked the old value at its provider',
   '--abandon': {
-    help: 'give an unfinished rotation up, and keep what the entry holds',
+    help: "abandon an unfinished rotation and keep the entry's current value",
     conflicts: ['wait', 'after', 'retired'],
   },
   ...YES,

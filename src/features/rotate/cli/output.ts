@@ -1,4 +1,4 @@
-/** What `plenum rotate` says. */
+/** Formats the output of `plenum rotate`. */
 import type { RotationRule } from '../../../hub/index.ts'
 import { titleOf } from '../../../core/entries/entry.ts'
 import type { LoginCheck, Rotated, Rotation } from '../outcome.ts'
@@ -17,7 +17,7 @@ export function listText(rotations: readonly Rotation[]): string {
       dueAt?.slice(0, 10) ?? '-',
       [
         lacks === null ? [] : LACKS[lacks],
-        stage === null ? (isDue ? 'due' : []) : `${isStopped ? 'stopped ' : ''}at the stage ${stage}`,
+        stage === null ? (isDue ? 'due' : []) : `${isStopped ? 'stopped ' : ''}at stage ${stage}`,
         login === 'works' ? [] : (login ?? []),
         expiresAt === undefined ? [] : `Vault will delete it on ${expiresAt.slice(0, 10)}`,
       ]
@@ -30,24 +30,29 @@ export function listText(rotations: readonly Rotation[]): string {
 
 export function intentText(rotation: Rotation, rule: RotationRule | undefined): string {
   if (rotation.stage !== null || rule === undefined)
-    return `the rotation of ${titleOf(rotation)} stands at the stage ${rotation.stage}`
+    return `the rotation of ${titleOf(rotation)} is at stage ${rotation.stage}`
   const { by, field, users } = rule
   const endsAtOnce = (by === 'postgres' || by === 'mysql') && users.length < 2
-  const risk = endsAtOnce ? '; the old one ends at once, so a task that has just read it cannot log in' : ''
-  return `${titleOf(rotation)} is to get a new ${visible(field)}${risk}`
+  const risk = endsAtOnce
+    ? '; the old value stops working immediately, so a task that has just read it will fail to log in'
+    : ''
+  return `${titleOf(rotation)} will get a new ${visible(field)}${risk}`
 }
 
 const STATUS: Readonly<Record<Rotated['status'], string>> = {
-  rotated: 'is rotated',
-  waiting: 'has its new value, and the old one stays valid for now',
-  'needs-person': 'needs you',
-  abandoned: 'keeps its value, and its rotation is given up',
-  unchanged: 'has no open rotation',
+  rotated: 'was rotated',
+  waiting: 'has its new value, and the old value remains valid for now',
+  'needs-person': 'needs manual action',
+  abandoned: 'keeps its current value; the rotation was abandoned',
+  unchanged: 'has no rotation in progress',
   declined: 'was not changed',
 }
 
 export function outcomeText(rotated: Rotated): string {
-  const next = rotated.status === 'waiting' ? ['`plenum rotate --due` goes on later; --after sets a limit'] : []
+  const next =
+    rotated.status === 'waiting'
+      ? ['run `plenum rotate --due` later to continue, or pass --after to limit the wait']
+      : []
   return [`${titleOf(rotated)} ${STATUS[rotated.status]}`, ...rotated.notes, ...next].join('\n  ')
 }
 

@@ -1,4 +1,4 @@
-/** `plenum rotate`: the list, one entry, or all that are due. */
+/** `plenum rotate`: lists the rotation rules, rotates one entry, or rotates all entries that are due. */
 import { titleOf } from '../../../core/entries/entry.ts'
 import { nameOf } from '../../../core/entries/find.ts'
 import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
@@ -18,7 +18,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { RotateFlags } from './options.ts'
 
 const SET_UP = 'run this command with the `operator` role'
-const NO_RULES = 'no entry has a rule such as  rotate: { every: 90d, by: postgres }'
+const NO_RULES = 'no entry has a rotation rule; add one such as `rotate: { every: 90d, by: postgres }` in plenum.yaml'
 
 export async function rotate(options: RotateFlags, screen: Screen, id: string | undefined): Promise<number> {
   const { due = false, abandon = false, after: afterMs, wait, retired, auditLog } = options
@@ -28,7 +28,7 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
   const approve: RotateOptions['approve'] = async (rotation, rule) => {
     screen.say(intentText(rotation, rule))
     return confirmOrFail(
-      `${abandon ? 'give up rotating' : 'rotate'} ${titleOf(rotation)} in ${hub.environment}`,
+      `${abandon ? 'abandon the rotation of' : 'rotate'} ${titleOf(rotation)} in ${hub.environment}`,
       options,
       screen,
     )
@@ -52,12 +52,13 @@ function schedule(hub: OpenHub, options: RotateFlags, screen: Screen): Promise<n
       if (account !== undefined)
         return setUpRotationAccount(hub, account, { replaceRole: options.replaceRole, observer: screen, signal })
       const login = await setUpRotationTimer(hub, { observer: screen, signal })
-      if (login === undefined) screen.warn('this token may not create or update the role of the rotation timer', SET_UP)
+      if (login === undefined)
+        screen.warn("this token is not allowed to create or update the rotation timer's role", SET_UP)
       else screen.say(`the timer logs in as ${login.role}, with the credentials in ${shown(login.folder)}`)
     })
   const job = {
     name: 'rotate',
-    summary: 'Rotate what is due',
+    summary: 'Rotate entries that are due',
     flags: ['--yes'],
     login: { role: 'rotate', fix: SET_UP, setUp },
     pod: { folder: needOfFolder(hub, options) },
@@ -66,20 +67,20 @@ function schedule(hub: OpenHub, options: RotateFlags, screen: Screen): Promise<n
 }
 
 function needOfFolder({ hub }: OpenHub, { auditLog = [] }: RotateFlags): string | undefined {
-  if (hub.entries.some((one) => one.rotate?.by === 'command')) return 'a rule runs a command there'
-  return auditLog.length > 0 ? 'it reads audit logs there' : undefined
+  if (hub.entries.some((one) => one.rotate?.by === 'command')) return 'a rotation rule runs a command in that folder'
+  return auditLog.length > 0 ? 'the job reads audit logs from that folder' : undefined
 }
 
 function requireFitting(
   { due, schedule, wait, after, retired, abandon, ...flags }: RotateFlags,
   id: string | undefined,
 ): void {
-  const wrong = (message: string): CommandError => wrongCall(message, '`plenum rotate --help` has examples')
-  if (due === true && id !== undefined) throw wrong('give an id or --due, not both')
+  const wrong = (message: string): CommandError => wrongCall(message, 'see `plenum rotate --help` for examples')
+  if (due === true && id !== undefined) throw wrong('specify an id or --due, not both')
   if (flags.tested === true && (flags.check !== true || id === undefined))
-    throw wrong('--tested needs --check and an id')
-  if (due !== true && schedule !== undefined) throw wrong('--schedule needs --due')
-  if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon) !== undefined) throw wrong('the id is missing')
+    throw wrong('--tested requires --check and an id')
+  if (due !== true && schedule !== undefined) throw wrong('--schedule requires --due')
+  if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon) !== undefined) throw wrong('missing entry id')
 }
 
 async function list(hub: OpenHub, how: RotateOptions, screen: Screen): Promise<number> {
@@ -87,7 +88,7 @@ async function list(hub: OpenHub, how: RotateOptions, screen: Screen): Promise<n
   if (rotations.length === 0) screen.say(NO_RULES)
   else screen.print(listText(rotations))
   if (rotations.some(({ login }) => login !== null && login !== 'works'))
-    screen.say(screen.calls('`plenum rotate --check` tests the entries, and says how to fix them'))
+    screen.say(screen.calls('run `plenum rotate --check` to test the entries and see how to fix them'))
   for (const one of rotations.filter(({ lacks }) => lacks === 'rule'))
     screen.warn(`the rotation of ${titleOf(one)} is unfinished`, orphanFix(nameOf(hub, one)))
   screen.document({ rotations })
@@ -107,7 +108,7 @@ async function allDue(hub: OpenHub, how: RotateOptions, screen: Screen): Promise
   for (const rotated of done.rotations) screen.print(screen.calls(outcomeText(rotated)))
   for (const one of done.checks) screen.print(screen.calls(checkText(one)))
   for (const { message, hint, code } of done.errors) screen.fail(message, hint, code)
-  if (done.rotations.length + done.errors.length === 0) screen.say('nothing is due')
+  if (done.rotations.length + done.errors.length === 0) screen.say('no rotations are due')
   screen.document(done)
   return done.needsAttention ? 1 : 0
 }

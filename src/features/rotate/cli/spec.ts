@@ -6,7 +6,7 @@ export const ROTATE_COMMAND = defineCommand({
   name: 'rotate',
   summary: 'Rotate a password or key at its provider and in Vault',
   description:
-    "Follows the entry's `rotate` in plenum.yaml: makes a new value, sets and tests it at the provider, writes it to Vault, and retires the old one when its readers have the new. Run again, it goes on where it stopped. Without an id it lists the rules and their dates.",
+    "Follows the entry's `rotate` rule in plenum.yaml: generates a new value, sets and tests it at the provider, writes it to Vault, and retires the old value once all clients have the new one. If interrupted, run it again to resume. Without an id, lists the rotation rules and their due dates.",
   arguments: { '[id]': 'conn_id, variable key or PROJECT/SECRET' },
   options: ROTATE_OPTIONS,
   examples: [

@@ -1,22 +1,28 @@
 /**
- * Changes a database password, and puts the old one back if tasks could not log in with the new one.
+ * Changes a database password, and restores the old password if tasks could not log in with the new one.
  *
- * Invariant: the session that made the change stays open until a login has shown that it works. Behind a pooler that
- * cannot learn the new password, no other session could undo it.
+ * Invariant: the session that made the change stays open until a test login succeeds. Behind a pooler that cannot pick
+ * up the new password, no other session could undo the change.
  */
 import { codeOf, type ServerDsn, type Session } from '../../../airflow/db/index.ts'
 import { type DatabaseServer, failureIn, run } from './database-server.ts'
 import { type Change, type Credential, ProviderError, UnchangedError } from './rotator.ts'
 
-/** @throws {UnchangedError} if tasks work as before; any other `ProviderError` leaves that open */
+/**
+ * Sets the new password and tests it.
+ * @throws {UnchangedError} if the change failed and the old password still works; after any other `ProviderError`, the
+ * state is unknown
+ */
 export async function changePassword(server: DatabaseServer, { old, next }: Change): Promise<void> {
   const { dialect, admin } = server
   const user = admin && next.login
   const replacing = ({ value }: Credential) => (admin === undefined ? value.reveal() : undefined)
   const salt = await attempt(server.logIn(old))
-  // An admin also repairs a stale login, whose password must not come back.
+  // Track whether the old password worked: an admin can also rotate a stale login, and a stale password must not be
+  // restored.
   const oldWorked = !(salt instanceof ProviderError)
-  // After a lost response the old password no longer works. It is tried first, because a failed login can lock an account.
+  // If an earlier change succeeded but its response was lost, only the new password works. The old password is tried
+  // first, because a failed login can lock the account.
   if (admin === undefined && !oldWorked && (await server.accepts(next))) return
   const isIdle = old.login !== next.login
   let since = '0'
@@ -35,7 +41,8 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
       isUntouched = false
     }
     const failure = await worksNow(next)
-    // This very session may be the last one that the user is allowed. The stage `test` finds out.
+    // A `busy` failure is inconclusive, because this session may be using the user's last allowed connection. The
+    // `test` stage checks again.
     if (failure === undefined || failureIn(failure) === 'busy' || !oldWorked) return undefined
     const back = { login: old.login, password: old.value.reveal(), replaces: replacing(next), salt }
     for (const way of isIdle ? [] : await dialect.undo(session, user, back)) {
@@ -58,16 +65,16 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
 }
 
 const POOLER =
-  'A pooler has to look passwords up in the database, as PgBouncer does with auth_query for users that are not in its auth_file'
+  'A connection pooler must look up passwords in the database, as PgBouncer does with auth_query for users that are not in its auth_file'
 
 function refusalIn(error: unknown): string | undefined {
-  // MySQL's password history refuses what an interrupted run has set already.
+  // Ignore MySQL's password history error, which means that an interrupted run has already set this password.
   if (codeOf(error) === 'ER_CREDENTIALS_CONTRADICT_TO_HISTORY') return undefined
   if (codeOf(error) !== 'ER_INCORRECT_CURRENT_PASSWORD') throw error
-  return 'Vault has the secondary password of this account (RETAIN CURRENT PASSWORD): store the primary one with `plenum set`, and end the other with ALTER USER … DISCARD OLD PASSWORD'
+  return "Vault contains this account's secondary password (RETAIN CURRENT PASSWORD): store the primary password with `plenum set`, and remove the secondary one with ALTER USER … DISCARD OLD PASSWORD"
 }
 
-/** Gives the user a password that nobody keeps. */
+/** Disables a user's password by replacing it with one that is not stored anywhere. */
 export async function disablePassword(
   { dialect }: DatabaseServer,
   admin: ServerDsn,

@@ -1,12 +1,15 @@
 /**
- * Rotates with the user's own program, which gets the stage as its last argument and the value on standard input. Its
- * output is dropped, because it may quote the value in any encoding.
+ * Rotates a value by running a user-supplied program, which receives the stage as its last argument and the value on
+ * standard input. The program's output is discarded, because it could contain the value in any encoding.
  */
 import { type Credential, ProviderError, RejectedError, type Rotator } from './rotator.ts'
 import { run } from '../../../base/system/run.ts'
 
 const TIMEOUT_MS = 120_000
-/** EX_TEMPFAIL, and a shell's statuses for a program that cannot be run. They say nothing about the value. */
+/**
+ * Exit statuses that do not mean the value was rejected: 0, EX_TEMPFAIL, and the shell's statuses for a program that
+ * cannot be run.
+ */
 const NO_VERDICT = [0, 75, 126, 127]
 
 export function commandRotator(

@@ -10,7 +10,10 @@ import {
 import type { Dialect } from './dialect.ts'
 import { BlockedError, type Credential, ProviderError, RejectedError } from './rotator.ts'
 
-/** More than the idle server connections of any usual pool. */
+/**
+ * The maximum number of retries for a fresh pooled connection. Higher than the number of idle server connections in a
+ * typical pool.
+ */
 const MAX_POOLED = 200
 
 export class DatabaseServer {
@@ -28,7 +31,7 @@ export class DatabaseServer {
     return { ...this.#own, user: login, password: value.reveal() }
   }
 
-  /** Returns the salt of the stored password, if the login used SCRAM. */
+  /** Logs in with the credential. Returns the stored password's salt if the login used SCRAM. */
   logIn(credential: Credential): Promise<ScramSalt | undefined> {
     return run(this.as(credential), async ({ scramSalt }) => scramSalt)
   }
@@ -55,7 +58,10 @@ export class DatabaseServer {
     }
   }
 
-  /** The setting that would count a failed login of `user` towards a lock. Without an admin, `working` is that user's. */
+  /**
+   * Returns the setting that would lock `user` out after failed logins, if any. Without an admin, the query runs with
+   * `working`, which must be a valid credential of that user.
+   */
   async lockout(user: string, working: Credential): Promise<string | undefined> {
     const { admin, dialect } = this
     if (dialect.lockout === undefined) return undefined
@@ -66,7 +72,10 @@ export class DatabaseServer {
     return run(this.admin ?? this.as(old), (session) => this.dialect.sessions(session, old.login))
   }
 
-  /** PostgreSQL keeps privileges in each database, which the admin may not be allowed to enter. MySQL has them in one place. */
+  /**
+   * Runs `work` in a session that can see the user's privileges. PostgreSQL stores them per database, and the admin may
+   * be unable to connect to the user's database. MySQL stores them globally.
+   */
   async inOwnDatabase<T>(old: Credential, work: (session: Session) => Promise<T>): Promise<T> {
     const { admin } = this
     if (admin?.kind === 'mysql') return run(admin, work)
@@ -89,8 +98,11 @@ export async function run<T>(dsn: ServerDsn, work: (session: Session) => Promise
     if (cause.failure === 'expired')
       throw new BlockedError(cause.message, 'set a new password in the database, store it with `plenum set`', { cause })
     const isDenied = cause.failure === 'permission'
-    throw new ProviderError(isDenied ? 'the user or its admin lacks a privilege in the database' : cause.message, {
-      cause,
-    })
+    throw new ProviderError(
+      isDenied ? 'the database user or its admin is missing a required privilege' : cause.message,
+      {
+        cause,
+      },
+    )
   }
 }

@@ -1,9 +1,9 @@
 /**
  * Rotates the password of a PostgreSQL or MySQL user.
  *
- * A team decides where its connection points, and the operator's machine connects. So nothing of that machine may vouch
- * for a login: no socket, client certificate, password file or trusted address. The administrator's password goes only
- * where its own connection points, and changes only the users that the rule names.
+ * A team controls where its connection points, but the operator's machine makes the connection. Logins must therefore
+ * never rely on that machine's identity: no socket, client certificate, password file or trusted address. The admin's
+ * password is sent only to the admin connection's own server, and is used to change only the users listed in the rule.
  */
 import { randomBytes } from 'node:crypto'
 import { connectionDsn, type ServerDsn } from '../../../airflow/db/index.ts'
@@ -15,7 +15,7 @@ import { MYSQL } from './mysql.ts'
 import { POSTGRES } from './postgres.ts'
 import { type Change, type Credential, type Intent, type Preflight, ProviderError, type Rotator } from './rotator.ts'
 
-/** The fields of a connection by their dotted names. */
+/** A connection's fields, keyed by their dotted names. */
 export type Connection = ReadonlyMap<string, Sensitive<string>>
 
 interface Database {
@@ -46,7 +46,8 @@ export function databaseRotator({ kind, connection, admin: adminConnection, user
     ...always,
     sessions: (old) => server.sessions(old),
     async retire({ old, next }) {
-      // An emergency may have changed the current user's own password.
+      // An emergency rotation may have changed the current user's password in place, which leaves no old user to
+      // disable.
       if (old.login !== next.login) await disablePassword(server, admin, scrambled(old))
     },
   }
@@ -65,7 +66,7 @@ async function preflight(server: DatabaseServer, { old, login, neededUntil }: In
     const missing = await server.inOwnDatabase(old, (session) => dialect.missingPrivileges(session, users))
     if (missing.length > 0)
       throw new ProviderError(
-        `the idle user lacks what the current one has: ${visible(abridged(missing, MAX_NAMED))}. ${dialect.advice}`,
+        `the idle user is missing privileges or settings that the current user has: ${visible(abridged(missing, MAX_NAMED))}. ${dialect.advice}`,
       )
   }
   const notes = [...(found.notes ?? [])]
@@ -82,7 +83,7 @@ async function preflight(server: DatabaseServer, { old, login, neededUntil }: In
 
 async function requirePasswordsChecked(server: DatabaseServer, old: Credential): Promise<void> {
   if ((await server.lockout(old.login, old)) === undefined && (await server.accepts(scrambled(old))))
-    throw new ProviderError('the database lets this machine in with any password')
+    throw new ProviderError('the database accepts logins from this machine with any password')
 }
 
 async function confirmRetired(server: DatabaseServer, { old, next }: Change): Promise<string[]> {
@@ -92,27 +93,32 @@ async function confirmRetired(server: DatabaseServer, { old, next }: Change): Pr
   if (!(await server.accepts(old))) return []
   const fix =
     server.dialect.pooling === undefined
-      ? 'it may be a secondary password, which an administrator ends with ALTER USER … DISCARD OLD PASSWORD'
+      ? 'it may be a secondary password, which an administrator can remove with ALTER USER … DISCARD OLD PASSWORD'
       : `if a pooler has ${visible(old.login)} in its auth_file, remove that line and reload the pooler`
   throw new ProviderError(`Vault has the new password, but THE OLD ONE STILL WORKS: ${fix}`)
 }
 
-/** A password that nobody keeps. Its end satisfies a policy that asks for several characters of every class. */
+/**
+ * Returns the login with a random password that is never stored. The fixed suffix satisfies policies that require
+ * several characters of each class.
+ */
 function scrambled({ login }: Credential): Credential {
   return { login, value: sensitive(`${randomBytes(24).toString('base64url')}${'aZ9-'.repeat(12)}`) }
 }
 
 function requireInCharge(admin: ServerDsn, own: ServerDsn, users: readonly string[]): void {
   if (JSON.stringify(admin.endpoints) !== JSON.stringify(own.endpoints))
-    throw new ProviderError('the connection and its admin differ in host or port')
-  if (!users.includes(own.user ?? '')) throw new ProviderError('the login is not one of the users that the rule names')
-  if (users.includes(admin.user ?? '')) throw new ProviderError('the admin is itself one of the users')
+    throw new ProviderError('the connection and its admin connection must have the same host and port')
+  if (!users.includes(own.user ?? ''))
+    throw new ProviderError("the connection's login is not listed in `users` in the rotation rule")
+  if (users.includes(admin.user ?? ''))
+    throw new ProviderError('the admin must not be listed in `users` in the rotation rule')
 }
 
 function dsnOf(kind: ServerDsn['kind'], connection: Connection): ServerDsn {
   const field = (name: string): string => connection.get(name)?.reveal() ?? ''
   if (!/^[\w.:-]+$/.test(field('host')) || field('login') === '' || field('password') === '')
-    throw new ProviderError('a connection needs the name or address of a host, a login and a password')
+    throw new ProviderError('the connection must have a host name or address, a login and a password')
   const dsn = connectionDsn(kind, connection)
   return {
     ...dsn,

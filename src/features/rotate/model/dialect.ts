@@ -1,8 +1,8 @@
 /**
- * What rotation needs from one kind of database.
+ * The database-specific operations that rotation needs.
  *
- * Invariant: no statement log gets a password. PostgreSQL and MariaDB log statements as they are, so they are sent the
- * hash. MySQL removes passwords itself, unless `log_raw` is on.
+ * Invariant: passwords never reach a statement log. PostgreSQL and MariaDB log statements verbatim, so they are sent a
+ * hash. MySQL redacts passwords itself, unless `log_raw` is on.
  */
 import type { ScramSalt, Session } from '../../../airflow/db/index.ts'
 import type { Expiry, PasswordPolicy } from './rotator.ts'
@@ -11,52 +11,69 @@ export interface Users {
   readonly current: string
   /** The user who gets the new password. */
   readonly next: string
-  /** Whether the session is the admin's. Otherwise it is the current user's. */
+  /** Whether the session is logged in as the admin. If false, it is logged in as the current user. */
   readonly isAdmin: boolean
 }
 
 export interface Inspection {
-  /** Why the rotation would break tasks, or could not be done. */
+  /** Why the rotation is impossible or would break tasks. */
   readonly refusal?: string | undefined
   readonly notes?: readonly string[]
   readonly policy?: PasswordPolicy | undefined
-  /** Of the new password. */
+  /** When the new password would expire. */
   readonly expiry?: Expiry | undefined
 }
 
 export interface PasswordChange {
   readonly password: string
-  /** Given when users change their own password. */
+  /** The current password. Set when a user changes their own password. */
   readonly replaces: string | undefined
 }
 
-/** The statements that make one change, or why they must not be sent. */
+/** The SQL statements for one change, or the reason why they must not be sent. */
 export type Statements = { readonly sql: readonly string[] } | { readonly refusal: string }
 
 export interface Dialect {
-  /** Changes nothing. */
+  /** Checks whether the rotation can proceed, without changing anything. */
   inspect(session: Session, users: Users): Promise<Inspection>
-  /** Of the session's own password. `changedAt` is used where the user may not read when it was set. */
+  /**
+   * Returns when the session user's password expires. `changedAt` is used if the user cannot read when the password was
+   * set.
+   */
   expiry(session: Session, changedAt: number): Promise<Expiry | undefined>
-  /** The setting by which failed logins lock an account of the user, if one does. Default: the session's user. */
+  /**
+   * Returns the setting that locks one of the user's accounts after failed logins, if any. `user` defaults to the
+   * session's user.
+   */
   lockout?(session: Session, user: string | undefined): Promise<string | undefined>
-  /** How to make two users equal. */
+  /** The hint that explains how to give two users the same privileges. */
   readonly advice: string
-  /** What the current user may do and the next one may not. The session is in the connection's database. */
+  /**
+   * Returns the privileges that the current user has and the next user lacks. The session must be in the connection's
+   * database.
+   */
   missingPrivileges(session: Session, users: Users): Promise<string[]>
-  /** Also ends an account's other passwords. Each statement takes effect at once. Without a user it is the one of the session. */
+  /**
+   * Returns the statements that set a password and remove the account's other passwords. Each statement takes effect
+   * immediately. `user` defaults to the session's user.
+   */
   change(session: Session, user: string | undefined, change: PasswordChange): Promise<Statements>
-  /** The ways to put a password back, to try in order. The first and the last are the most likely. `salt` is that of a login from before the change. */
+  /**
+   * Returns alternative ways to restore a password, to try in order. The first and last alternatives are the most
+   * likely to work. `salt` comes from a login made before the change.
+   */
   undo(
     session: Session,
     user: string | undefined,
     change: PasswordChange & { readonly login: string; readonly salt: ScramSalt | undefined },
   ): Promise<Statements[]>
   sessions(session: Session, user: string): Promise<number>
-  /** Only where a pooler can hand out a server connection that was opened with an earlier password. */
+  /**
+   * Defined only for databases where a pooler can reuse a server connection that was opened with an earlier password.
+   */
   readonly pooling?: {
     now(session: Session): Promise<string>
-    /** Closes the session's server connection, and so rejects, if it is older than `since`. */
+    /** If the session's server connection is older than `since`, closes it, which makes the call reject. */
     requireNewerThan(session: Session, since: string): Promise<void>
   }
 }

@@ -1,8 +1,11 @@
-/** Compares the output of SHOW GRANTS for two accounts. Pure. What it returns has no part of an `IDENTIFIED` clause. */
+/**
+ * Compares the output of SHOW GRANTS for two accounts. Pure. The result never includes any part of an `IDENTIFIED`
+ * clause.
+ */
 
 interface Grant {
   readonly what: string
-  /** `*.*`, `` `db`.* `` or one object. Empty for a role. */
+  /** The grant's target: `*.*`, `` `db`.* `` or a single object. Empty for a role. */
   readonly on: string
 }
 
@@ -18,7 +21,7 @@ export function missingGrants(current: readonly string[], next: readonly string[
   return [...new Set(missing.map(({ what, on }) => (on === '' ? what : `${what} on ${on}`)))]
 }
 
-/** With `partial_revokes`, MySQL takes a global privilege away for one database. */
+/** Parses a REVOKE line. With `partial_revokes`, MySQL can revoke a global privilege for a single database. */
 function revokesIn(line: string): Grant[] {
   const [, list, on = ''] = /^REVOKE (.+?) ON (.+?) FROM [`']/.exec(line) ?? []
   return list?.split(/, ?/).map((what) => ({ what, on })) ?? []
@@ -28,7 +31,7 @@ function grantsIn(line: string): Grant[] {
   const [, defaultRole] = /^SET DEFAULT ROLE (.+?) FOR [`']/.exec(line) ?? []
   if (defaultRole !== undefined) return [{ what: `the default role ${defaultRole}`, on: '' }]
   const [, list = '', on = ''] = /^GRANT (.+?)(?: ON (.+?))? TO [`']/.exec(line) ?? []
-  // A comma inside parentheses separates columns.
+  // Do not split on commas inside parentheses, which separate column names.
   const names = list.split(/, ?(?![^(]*\))/).filter((name) => name !== '' && name !== 'USAGE')
   return names.map((name) => ({ what: on === '' ? `the role ${name}` : name, on }))
 }

@@ -1,4 +1,7 @@
-/** Inspects and changes the password of a MySQL or MariaDB user, who has one account for each host it may come from. */
+/**
+ * Inspects and changes the password of a MySQL or MariaDB user. A user has one account for each host that it can
+ * connect from.
+ */
 import { createHash } from 'node:crypto'
 import type { Session } from '../../../airflow/db/index.ts'
 import { type Dialect, type Inspection, type PasswordChange, quoted, type Statements, type Users } from './dialect.ts'
@@ -10,12 +13,13 @@ export const MYSQL: Dialect = {
   expiry: async (session, changedAt) =>
     expiryOf(await serverOf(session), [await definitionOf(session, OWN_ACCOUNT)], changedAt),
   lockout,
-  advice: 'Give both the same grants',
+  advice: 'Give both users the same grants',
   missingPrivileges,
   change,
   undo: async (session, user, back) => [await change(session, user, back)],
   async sessions(session, user) {
-    // Without the privilege PROCESS the list would look empty, whereas this table is refused.
+    // Query this table first because it fails without the PROCESS privilege, whereas the process list would just appear
+    // empty.
     await session.query('SELECT COUNT(*) FROM information_schema.innodb_trx')
     return (await session.query('SELECT 1 FROM information_schema.processlist WHERE user = ?', [user])).length
   },
@@ -24,9 +28,12 @@ export const MYSQL: Dialect = {
 interface Server {
   readonly isMariadb: boolean
   readonly variables: ReadonlyMap<string, string>
-  /** MariaDB refuses a hash while a plugin validates passwords. */
+  /**
+   * Whether the password must be sent in plaintext. MariaDB rejects a hash while a password validation plugin is
+   * active.
+   */
   readonly needsPlaintext: boolean
-  /** Why the password would reach a log. */
+  /** Set if the password would be written to a server log. Explains why. */
   readonly refusal: string | undefined
 }
 
@@ -38,7 +45,9 @@ async function serverOf(session: Session): Promise<Server> {
   const isMariadb = variables.get('version')?.includes('MariaDB') === true
   if (!isMariadb) {
     const refusal =
-      variables.get('log_raw') === 'OFF' ? undefined : 'log_raw is not known to be off, so MySQL could log the password'
+      variables.get('log_raw') === 'OFF'
+        ? undefined
+        : 'cannot confirm that log_raw is off, so MySQL could log the password'
     return { isMariadb, variables, needsPlaintext: true, refusal }
   }
   const plugins = await session.query(
@@ -77,7 +86,7 @@ async function change(session: Session, user: string | undefined, wanted: Passwo
 
 const OWN_ACCOUNT = 'CURRENT_USER()'
 
-/** They came with MySQL 8.0.14. */
+/** Whether the server supports dual passwords, which were added in MySQL 8.0.14. */
 function hasDualPasswords({ isMariadb, variables }: Server): boolean {
   return !isMariadb && !/^(?:5\.|8\.0\.(?:\d|1[0-3])\b)/.test(variables.get('version') ?? '')
 }
@@ -89,12 +98,12 @@ async function mayDiscard(session: Session, server: Server): Promise<boolean> {
   return grants.some((line) => /^GRANT [^`]*\b(?:APPLICATION_PASSWORD_ADMIN|CREATE USER)\b/.test(line))
 }
 
-/** It has password hashes, so no part of it may be shown. */
+/** Returns the output of SHOW CREATE USER. It contains password hashes, so no part of it may be shown. */
 async function definitionOf(session: Session, account: string): Promise<string> {
   return (await textsOf(session, `SHOW CREATE USER ${account}`)).join('\n')
 }
 
-/** MariaDB: `IDENTIFIED VIA a USING '…' OR b USING '…'`. */
+/** Counts the passwords in a MariaDB account definition, such as `IDENTIFIED VIA a USING '…' OR b USING '…'`. */
 function passwordsIn(definition: string): number {
   return definition.split(" USING '").length - 1
 }
@@ -119,17 +128,17 @@ function valueOf({ isMariadb, needsPlaintext, variables }: Server, { password, r
     return `'*${hash.digest('hex').toUpperCase()}'`
   }
   if (isMariadb) return `PASSWORD(${quoted(password, "'")})`
-  // REPLACE came with this variable, in 8.0.13.
+  // The `password_require_current` variable shows that REPLACE is supported: both were added in 8.0.13.
   const hasReplace = replaces !== undefined && variables.has('password_require_current')
   return `${quoted(password, "'")}${hasReplace ? ` REPLACE ${quoted(replaces, "'")}` : ''}`
 }
 
-const NO_ACCOUNT = 'the database does not have the user that is to get the new password'
+const NO_ACCOUNT = 'the user to be rotated does not exist in the database'
 const PASSWORD_PLUGINS = ['', 'mysql_native_password', 'caching_sha2_password', 'sha256_password']
 const PASSWORDLESS_PLUGINS = ['unix_socket', 'auth_socket', 'mysql_no_login']
 
 interface Account {
-  /** Quoted, for the mode NO_BACKSLASH_ESCAPES. */
+  /** The account as `'user'@'host'`, quoted for the NO_BACKSLASH_ESCAPES SQL mode. */
   readonly name: string
   readonly host: string
   readonly plugin: string
@@ -151,33 +160,35 @@ async function inspect(session: Session, { next, isAdmin }: Users): Promise<Insp
   const definitions = await definitionsOf(session, isAdmin ? next : undefined)
   const expiry = expiryOf(server, definitions, Date.now())
   if (definitions.some((text) => / ACCOUNT LOCK\b/.test(text)))
-    return { refusal: 'the user that is to get the new password has ACCOUNT LOCK' }
+    return { refusal: 'the user to be rotated is locked (ACCOUNT LOCK)' }
   const alternatives = server.isMariadb ? definitions.filter((text) => / IDENTIFIED VIA .* OR /.test(text)) : []
   if (alternatives.some((text) => !isAdmin || passwordsIn(text) < 2))
     return {
       refusal:
-        'the account has several ways to log in (IDENTIFIED VIA … OR …), and SET PASSWORD cannot replace them all: leave it one password with ALTER USER … IDENTIFIED BY',
+        'the account has several authentication methods (IDENTIFIED VIA … OR …), and SET PASSWORD cannot replace them all: switch it to a single password with ALTER USER … IDENTIFIED BY',
     }
   if (isAdmin) {
     const accounts = await accountsOf(session, next)
     if (accounts.length === 0) return { refusal: NO_ACCOUNT }
     if (accounts.some(({ plugin }) => !PASSWORD_PLUGINS.includes(plugin)))
-      return { refusal: 'an account of this user has an authentication plugin whose password Plenum cannot change' }
+      return {
+        refusal: "one of this user's accounts uses an authentication plugin whose password Plenum cannot change",
+      }
     return { policy, expiry }
   }
   const [row] = await session.query('SELECT CURRENT_USER() AS account')
   if (!String(row?.['account']).endsWith('@%'))
     return {
       refusal:
-        "this machine logs in with an account that is bound to a host (CURRENT_USER()), and workers may use another: add `admin` and `users` to the rule, so that all of the user's accounts change",
+        "this machine logs in with a host-specific account (CURRENT_USER()), and workers may use a different account: add `admin` and `users` to the rotation rule to change all of the user's accounts",
     }
   const notes = [
     ...(hasDualPasswords(server) && !(await mayDiscard(session, server))
       ? [
-          'a secondary password (RETAIN CURRENT PASSWORD), if there is one, stays valid: discarding it needs `admin` or APPLICATION_PASSWORD_ADMIN',
+          'any secondary password (RETAIN CURRENT PASSWORD) remains valid: discarding it requires `admin` in the rotation rule or the APPLICATION_PASSWORD_ADMIN privilege',
         ]
       : []),
-    "only CURRENT_USER(), the account for any host ('%'), was changed; accounts of this user for specific hosts need a rule with `admin`",
+    "only the user's account for any host ('%', CURRENT_USER()) was changed; to change host-specific accounts too, add `admin` to the rotation rule",
   ]
   return { policy, notes, expiry }
 }
@@ -192,7 +203,10 @@ function expiryOf({ variables }: Server, definitions: readonly string[], changed
   return days === Infinity ? undefined : { at: changedAt + days * 86_400_000, setting: 'PASSWORD EXPIRE' }
 }
 
-/** The settings of MySQL's validate_password (component or plugin) and MariaDB's simple_password_check. */
+/**
+ * Reads the password policy from the settings of MySQL's validate_password (component or plugin) or MariaDB's
+ * simple_password_check.
+ */
 function policyOf(variables: Server['variables']): PasswordPolicy | undefined {
   const mysql = (name: string) =>
     variables.get(`validate_password.${name}`) ?? variables.get(`validate_password_${name}`)

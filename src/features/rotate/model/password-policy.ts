@@ -1,4 +1,4 @@
-/** Makes a password that a database's password policy accepts. Pure. */
+/** Generates a password that satisfies a database's password policy. Pure. */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { type PasswordPolicy, ProviderError } from './rotator.ts'
 
@@ -7,18 +7,21 @@ interface Recipe {
   readonly alphabet: string
 }
 
-/** None of these needs escaping in a URL or a shell. */
+/** Special characters that need no escaping in a URL or a shell. */
 const SPECIAL = '-_.'
 const MAX_TRIES = 10_000
 
-/** The default recipe, with the length and the characters that the policy asks for. */
+/** Extends the default recipe to the length and characters that the policy requires. */
 export function widened({ length, alphabet }: Recipe, policy: PasswordPolicy): Recipe {
-  // Long enough that a random value is likely to have each class often enough.
+  // Choose a length at which a random value is likely to have enough characters of each class.
   const likely = Math.max(policy.eachCase * 3, policy.digits * 6, policy.special * 16)
   return { length: Math.max(length, policy.length, likely), alphabet: alphabet + (policy.special > 0 ? SPECIAL : '') }
 }
 
-/** Draws until a value fits, so every fitting value is equally likely. @throws {ProviderError} */
+/**
+ * Generates values until one satisfies the policy, so that every valid value is equally likely.
+ * @throws {ProviderError}
+ */
 export function fittingValue(policy: PasswordPolicy, draw: () => Sensitive<string>): Sensitive<string> {
   for (let tries = 0; tries < MAX_TRIES; tries += 1) {
     const value = draw()
@@ -26,7 +29,7 @@ export function fittingValue(policy: PasswordPolicy, draw: () => Sensitive<strin
   }
   const { length, eachCase, digits, special } = policy
   throw new ProviderError(
-    `the database's password policy needs ${length} characters (lowercase: ${eachCase}, uppercase: ${eachCase}, digits: ${digits}, special: ${special}): change \`length\` or \`alphabet\` in \`generate\``,
+    `the database's password policy requires at least ${length} characters (lowercase: ${eachCase}, uppercase: ${eachCase}, digits: ${digits}, special: ${special}): change \`length\` or \`alphabet\` in \`generate\``,
   )
 }
 

@@ -1,8 +1,11 @@
-/** Compares what two PostgreSQL users may do in one database. Any user may run this query. */
+/** Compares the privileges of two PostgreSQL users in one database. The query needs no special privileges. */
 import type { Session } from '../../../airflow/db/index.ts'
 import type { Users } from './dialect.ts'
 
-/** `acts` is the role that a session takes on at login (`ALTER ROLE … SET role`), else the user. */
+/**
+ * The query for what user $1 has and user $2 lacks. `acts` is the role that a session assumes at login (`ALTER ROLE …
+ * SET role`), or else the user itself.
+ */
 const MISSING = `
 WITH setting AS (
   SELECT DISTINCT ON (setrole, split_part(line, '=', 1))
@@ -71,9 +74,10 @@ UNION ALL SELECT 'the row policy ' || polname || ' on ' || polrelid::regclass FR
   WHERE a.acts = ANY (polroles) AND NOT EXISTS (SELECT FROM unnest(polroles) r WHERE pg_has_role(b.acts, r, 'USAGE'))`
 
 export async function missingPrivileges(session: Session, { current, next }: Users): Promise<string[]> {
-  // The session may be the admin's, in a database where a team can define functions and operators.
+  // Restrict the search path, because this may be the admin's session in a database where a team can define functions
+  // and operators.
   await session.query('SET LOCAL search_path = pg_catalog, pg_temp')
-  // Compiling this query would take longer than running it.
+  // Turn off JIT, because compiling this query would take longer than running it.
   await session.query("SELECT set_config(name, 'off', true) FROM pg_settings WHERE name = 'jit'")
   return (await session.query(MISSING, [current, next])).map(({ missing }) => String(missing))
 }

@@ -9,7 +9,7 @@ export const POSTGRES: Dialect = {
   inspect,
   expiry: async (session) => expiryOf(await roleOf(session, undefined)),
   advice:
-    'Give both the same, or let both act as one role that has the objects, policies and mappings: ALTER ROLE … SET role = …',
+    'Give both users the same privileges and settings, or make both act as one role that has the objects, policies and mappings: ALTER ROLE … SET role = …',
   missingPrivileges,
   change: async (_, user, { password }) => ({ sql: [alterRole(user, scramVerifier(password))] }),
   async undo(session, user, { login, password, salt }) {
@@ -39,14 +39,18 @@ export const POSTGRES: Dialect = {
   },
 }
 
-/** The next transaction begins in the same message, so a pooler does not take the server connection away. */
+/**
+ * Returns the SQL that sets the password. It begins a new transaction in the same message, so that a pooler does not
+ * reassign the server connection.
+ */
 function alterRole(user: string | undefined, verifier: string): string {
-  // A user that takes on a common role at login would lack the permission to change itself.
+  // Reset the role first, because a user that assumes a shared role at login would not be allowed to change its own
+  // password.
   const role = user === undefined ? 'SET LOCAL ROLE NONE; ALTER ROLE SESSION_USER' : `ALTER ROLE ${quoted(user, '"')}`
   return `${role} PASSWORD '${verifier}'; COMMIT; BEGIN`
 }
 
-/** Default: the session's user. */
+/** Reads a user's row from pg_roles. `user` defaults to the session's user. */
 async function roleOf(session: Session, user: string | undefined): Promise<Role | undefined> {
   const [role] = await session.query(
     `SELECT rolname, rolcanlogin, EXTRACT(epoch FROM rolvaliduntil)::text AS until
@@ -65,16 +69,20 @@ function expiryOf(role: Role | undefined): Expiry | undefined {
 
 async function inspect(session: Session, { next, isAdmin }: Users): Promise<Inspection> {
   const role = await roleOf(session, isAdmin ? next : undefined)
-  if (role === undefined) return { refusal: 'the database does not have the user that is to get the new password' }
-  // Some hosted proxies take `user@server` or `user.tenant`.
+  if (role === undefined) return { refusal: 'the user to be rotated does not exist in the database' }
+  // Some hosted proxies expect logins of the form `user@server` or `user.tenant`.
   const name = String(role['rolname'])
   if (next !== name && !['@', '.'].some((mark) => next.startsWith(name + mark)))
-    return { refusal: "a pooler logs in to the database as another user, so this password is the pooler's own" }
-  if (role['rolcanlogin'] !== true) return { refusal: 'the user that is to get the new password has NOLOGIN' }
+    return {
+      refusal: 'this password belongs to a connection pooler, which logs in to the database as a different user',
+    }
+  if (role['rolcanlogin'] !== true) return { refusal: 'the user to be rotated has NOLOGIN' }
   return { expiry: expiryOf(role) }
 }
 
-/** RFC 5803. NFKC is the part of SASLprep that a typed password can meet. */
+/**
+ * Builds a SCRAM verifier (RFC 5803). NFKC normalization is the only part of SASLprep that can affect a typed password.
+ */
 function scramVerifier(password: string, { salt, iterations }: ScramSalt = newSalt()): string {
   const salted = pbkdf2Sync(password.normalize('NFKC'), Buffer.from(salt, 'base64'), iterations, 32, 'sha256')
   const key = (name: string): Buffer => createHmac('sha256', salted).update(name).digest()

@@ -1,7 +1,8 @@
 /**
- * Finds in audit records who still has the old value. Pure.
+ * Uses audit records to find the clients that still have the old value. Pure.
  *
- * A reader is a role at an address: each task logs in anew, and a batch token has no accessor.
+ * A client is identified by its role and address, because each task logs in separately and batch tokens have no
+ * accessor.
  */
 import type { AuditRecord } from '../../../core/audit-log/index.ts'
 import type { Written } from './record.ts'
@@ -12,13 +13,15 @@ export class Readers {
   readonly #hasNew = new Map<string, boolean>()
   #sawWrite = false
 
-  /** Only callers with one of `policies` count: a person who looked at the value will not come again. */
+  /**
+   * Only callers with one of `policies` are tracked, because a person who viewed the value once will not read it again.
+   */
   constructor(mount: string, written: readonly Written[], policies: readonly string[]) {
     this.#written = new Map(written.map((one) => [`${mount}/data/${one.path}`, one]))
     this.#policies = policies
   }
 
-  /** The order of the records does not matter. */
+  /** Processes one audit record. Records can arrive in any order. */
   see({ path, operation, outcome, who, version, time, isProbe }: AuditRecord): void {
     const written = this.#written.get(path)
     if (written === undefined || outcome !== 'ok' || isProbe) return
@@ -30,7 +33,10 @@ export class Readers {
     }
   }
 
-  /** Undefined if the records lack the rotation's own write, so that they are stale or those of another Vault. */
+  /**
+   * Returns the clients that have not read the new value. Returns undefined if the records do not include the
+   * rotation's own write, which means that they are outdated or from another Vault.
+   */
   behind(): string[] | undefined {
     return this.#sawWrite ? [...this.#hasNew].flatMap(([reader, hasNew]) => (hasNew ? [] : reader)) : undefined
   }

@@ -1,18 +1,19 @@
 /**
- * What Vault remembers of the rotation of one entry. Pure.
+ * The rotation record that Vault stores for each entry. Pure.
  *
- * The record holds no secret, so that whoever only watches due dates needs no right to one. The values lie apart from it.
+ * The record contains no secrets, so monitoring due dates does not require access to any. The values are stored
+ * separately.
  */
 import { z } from 'zod'
 
-/** Each stage can be done twice without harm, so a rotation goes on by repeating the one that its record names. */
+/** The stages of a rotation. Each stage is idempotent, so a rotation resumes by repeating the stage in its record. */
 export const STAGES = ['set', 'test', 'write', 'wait', 'retire'] as const
 export type Stage = (typeof STAGES)[number]
 
 export interface Written {
   readonly path: string
   readonly version: number
-  /** By Vault's clock, as the audit log is. */
+  /** When the version was written, by Vault's clock, which the audit log also uses. */
   readonly at: number
 }
 
@@ -20,13 +21,13 @@ export interface OpenRotation {
   readonly stage: Stage
   /** When the stage began. */
   readonly since: number
-  /** What the rule said at the start. */
+  /** The rotation rule at the time the rotation started, as returned by `ruleText`. */
   readonly rule: string
-  /** The version that holds the old and the new value. */
+  /** The version of the journal's `values` secret that contains the old and new values. */
   readonly values: number
-  /** The entry and its copies, once they have the new value. */
+  /** The versions written to the entry and its copies. Empty until they have the new value. */
   readonly written: readonly Written[]
-  /** A later version of the entry that was seen to have the new value still. */
+  /** A later version of the entry that was confirmed to still contain the new value. */
   readonly confirmed?: number | undefined
 }
 
@@ -37,13 +38,13 @@ export interface Holder {
   readonly until: number
 }
 
-/** Times are Unix ms. */
+/** The rotation state of one entry. Times are in Unix ms. */
 export interface RotationRecord {
   readonly format: 1
-  /** When Vault got the value of the last rotation that was finished. */
+  /** When the last completed rotation wrote its value to Vault. */
   readonly rotatedAt: number | null
   readonly open: OpenRotation | null
-  /** The process that works on it now. */
+  /** The process that is currently working on the rotation. */
   readonly holder: Holder | null
 }
 
@@ -66,7 +67,10 @@ const RECORD = z.object({
   holder: z.object({ host: z.string(), pid: z.int(), run: z.string(), until: z.number() }).nullable(),
 })
 
-/** What must not change while a rotation is open. Times, the command and the admin may be corrected. */
+/**
+ * Serializes the parts of a rule that must not change during a rotation. The durations, the command and the admin may
+ * be changed.
+ */
 export function ruleText(
   project: string | undefined,
   { by, field, users }: { readonly by: string; readonly field: string; readonly users: readonly string[] },
@@ -77,13 +81,13 @@ export function ruleText(
 const PROVIDERS = ['postgres', 'mysql', 'generate', 'command', 'hand'] as const
 const RULE = z.tuple([z.string(), z.enum(PROVIDERS)], z.string())
 
-/** The start of a `ruleText`. */
+/** Extracts the project and provider from a `ruleText` string. */
 export function parseRuleText(text: string): { project: string; by: (typeof PROVIDERS)[number] } {
   const [project, by] = RULE.parse(JSON.parse(text))
   return { project, by }
 }
 
-/** Undefined for a damaged record, or one of a later format. */
+/** Parses a rotation record. Returns undefined if it is damaged or has a newer format. */
 export function parseRecord(data: unknown): RotationRecord | undefined {
   return RECORD.safeParse(data).data
 }

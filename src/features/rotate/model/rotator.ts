@@ -1,8 +1,11 @@
-/** What a rotation asks of whoever checks the value. Every method may be called again after an interruption. */
+/**
+ * The interface between a rotation and the provider that validates the value. Every method may be called again after an
+ * interruption.
+ */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 
 export interface Credential {
-  /** Empty unless the provider is a database. */
+  /** The database user name. Empty for other providers. */
   readonly login: string
   readonly value: Sensitive<string>
 }
@@ -12,7 +15,7 @@ export interface Change {
   readonly next: Credential
 }
 
-/** The minimum of each. */
+/** A password policy. Each field is a minimum number of characters. */
 export interface PasswordPolicy {
   readonly length: number
   readonly eachCase: number
@@ -24,36 +27,36 @@ export interface Intent {
   readonly old: Credential
   /** The user who gets the new password. */
   readonly login: string
-  /** Until when the new value has to work, in Unix ms. */
+  /** The time until which the new value must remain valid, in Unix ms. */
   readonly neededUntil: number
 }
 
 export interface Preflight {
-  /** What the user should know once it is done. */
+  /** Notes to show the user after the rotation. */
   readonly notes: readonly string[]
   readonly policy: PasswordPolicy | undefined
 }
 
-/** When a password expires, in Unix ms, and the setting that says so. */
+/** When a password expires, in Unix ms, and the database setting that causes the expiry. */
 export interface Expiry {
   readonly at: number
   readonly setting: string
 }
 
 export interface Verification {
-  /** When Vault got the value, in Unix ms. */
+  /** When the value was written to Vault, in Unix ms. */
   readonly storedAt: number
-  /** Also makes sure that the provider rejects a wrong value, unless that could lock the account. */
+  /** Also checks that the provider rejects a wrong value, unless that could lock the account. */
   readonly isThorough: boolean
 }
 
 /** A rotator has only the methods that its provider needs. They throw `ProviderError`. */
 export interface Rotator {
-  /** Changes nothing, and refuses a rotation that could not succeed. */
+  /** Rejects a rotation that could not succeed, without changing anything. */
   readonly check?: (intent: Intent) => Promise<Preflight>
   readonly set?: (change: Change) => Promise<void>
   readonly test?: (credential: Credential) => Promise<void>
-  /** Like `test`, and returns when the value expires. */
+  /** Like `test`, but also returns when the value expires. */
   readonly verify?: (credential: Credential, how: Verification) => Promise<Expiry | undefined>
   readonly sessions?: (old: Credential) => Promise<number>
   readonly retire?: (change: Change) => Promise<void>
@@ -61,15 +64,15 @@ export interface Rotator {
   readonly confirmRetired?: (change: Change) => Promise<readonly string[]>
 }
 
-/** Its message holds nothing that the provider said, which may quote a value. */
+/** A failure at the provider. The message never includes the provider's response, which could contain a value. */
 export class ProviderError extends Error {
   override readonly name = 'ProviderError'
 }
 
-/** The provider answered, and does not accept the credential. */
+/** The provider responded and rejected the credential. */
 export class RejectedError extends ProviderError {}
 
-/** The account is locked or its password has expired, so another value in Vault would not help. */
+/** The account is locked or its password has expired, so storing a different value in Vault would not help. */
 export class BlockedError extends RejectedError {
   readonly fix: string
 
@@ -79,5 +82,5 @@ export class BlockedError extends RejectedError {
   }
 }
 
-/** The provider did not take the new value, and the old one was tested and still works. */
+/** The provider did not accept the new value, and a test confirmed that the old value still works. */
 export class UnchangedError extends ProviderError {}

@@ -1,10 +1,10 @@
-/** Finds the database logins in an entry's fields, and compares them with the one that is to be rotated. Pure. */
+/** Finds the database logins in an entry's fields and compares them with the login being rotated. Pure. */
 import type { Connection } from './database.ts'
 
 export interface Login {
   readonly user: string
   readonly host: string
-  /** Undefined if neither the entry nor its type says. */
+  /** Undefined if the entry has no port and its type has no default port. */
   readonly port: number | undefined
   readonly password: string | undefined
   readonly engine?: 'postgres' | 'mysql' | undefined
@@ -16,10 +16,10 @@ const SETTINGS = /\b(host|server|port|user|uid|password|pwd)=([^\s;&"]+)/gi
 const USER = /^(?:login|user|username|uid)$/
 const HOST = /^(?:host|hostname|server)$/
 
-/** Reads the fields themselves, and the URLs and `key=value` connection strings in them. */
+/** Finds the logins in an entry's fields, including those in URLs and `key=value` connection strings. */
 export function loginsIn(fields: Connection): Login[] {
   const texts = [...fields].map(([name, value]) => [name, value.reveal()] as const)
-  // `db_user` belongs with `db_host`, and `extra.user` with `extra.host`.
+  // Group fields by prefix, so that `db_user` is paired with `db_host`, and `extra.user` with `extra.host`.
   const prefixOf = (name: string): string => name.replace(/[^._]*$/, '')
   return [
     ...[...new Set([...fields.keys()].map(prefixOf))].flatMap((prefix) =>
@@ -39,8 +39,9 @@ export function loginsIn(fields: Connection): Login[] {
 }
 
 /**
- * `same` is certain enough to refuse a rotation: the same server, or the same password on another port of its host, as
- * with a pooler. `maybe` has the same password at another host, which may be another name for the server.
+ * Compares two logins with the same user name. `same` is certain enough to block a rotation: they use the same server,
+ * or the same password on another port of the same host (as with a pooler). `maybe` means the same password on a
+ * different host, which may be an alias for the same server.
  */
 export function compareLogins(own: Login, other: Login): 'same' | 'maybe' | undefined {
   const engines = new Set([own.engine, other.engine].filter((one) => one !== undefined))

@@ -1,9 +1,9 @@
 /**
- * Makes the files for `plenum server --dev-tls`, with the names that `vault server -dev-tls` uses: `vault-ca.pem` for
- * clients, `vault-cert.pem` and `vault-key.pem` for the server. They are made anew at each start, and removed when the
- * server ends.
+ * Generates the TLS files for `plenum server --dev-tls`, using the same names as `vault server -dev-tls`:
+ * `vault-ca.pem` for clients, and `vault-cert.pem` and `vault-key.pem` for the server. The files are regenerated on
+ * every start and removed when the server stops.
  *
- * Invariants: only this user can read the key; a file that was there before is neither overwritten nor removed.
+ * Invariants: only the current user can read the key. Existing files are never overwritten or removed.
  */
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -19,15 +19,15 @@ export interface DevTls {
 }
 
 export interface DevTlsOptions {
-  /** Created if it does not exist, and not removed. Default: a new folder among the system's temporary files. */
+  /** The output folder, which is created if needed and never removed. Default: a new temporary folder. */
   readonly folder: string | undefined
-  /** Names for the certificate, in addition to those of this machine. */
+  /** Subject alternative names to add to the certificate, besides this machine's own names. */
   readonly names: readonly string[]
 }
 
-/** @throws {CommandError} if one of the files exists already; the system's error if they cannot be written */
+/** @throws {CommandError} if one of the files already exists. Other write errors are rethrown unchanged. */
 export async function makeDevTls({ folder, names }: DevTlsOptions): Promise<DevTls> {
-  // Imported here because it takes a quarter of a second, which other servers need not wait for.
+  // Imported lazily because loading it takes about 250 ms, and only --dev-tls needs it.
   const { issueDevPair } = await import('../../../base/system/issue-certificate.ts')
   const commonName = hostname()
   const pair = await issueDevPair({
@@ -36,12 +36,12 @@ export async function makeDevTls({ folder, names }: DevTlsOptions): Promise<DevT
     now: Date.now(),
     random: randomBytes,
   })
-  const place = folder === undefined ? mkdtempSync(join(tmpdir(), 'vault-tls')) : resolve(folder)
-  if (folder !== undefined) mkdirSync(place, { recursive: true, mode: 0o700 })
+  const certDir = folder === undefined ? mkdtempSync(join(tmpdir(), 'vault-tls')) : resolve(folder)
+  if (folder !== undefined) mkdirSync(certDir, { recursive: true, mode: 0o700 })
   const files = {
-    authorityFile: join(place, 'vault-ca.pem'),
-    certificateFile: join(place, 'vault-cert.pem'),
-    keyFile: join(place, 'vault-key.pem'),
+    authorityFile: join(certDir, 'vault-ca.pem'),
+    certificateFile: join(certDir, 'vault-cert.pem'),
+    keyFile: join(certDir, 'vault-key.pem'),
   }
   const written: string[] = []
   const write = (file: string, text: string, mode: number): void => {
@@ -50,7 +50,7 @@ export async function makeDevTls({ folder, names }: DevTlsOptions): Promise<DevT
   }
   const remove = (): void => {
     for (const file of written) rmSync(file, { force: true })
-    if (folder === undefined) rmdirSync(place)
+    if (folder === undefined) rmdirSync(certDir)
   }
   try {
     write(files.authorityFile, pair.authority, 0o644)
@@ -58,17 +58,21 @@ export async function makeDevTls({ folder, names }: DevTlsOptions): Promise<DevT
     write(files.keyFile, pair.key, 0o600)
   } catch (error) {
     remove()
-    if (error instanceof Error && 'code' in error && error.code === 'EEXIST') throw isThere(error, place)
+    if (error instanceof Error && 'code' in error && error.code === 'EEXIST') throw isThere(error, certDir)
     throw error
   }
   return { ...files, remove }
 }
 
 function isThere(cause: Error, folder: string): CommandError {
-  return new CommandError('server-dev-tls', `${folder} holds a vault-ca.pem, vault-cert.pem or vault-key.pem already`, {
-    hint: 'remove what a server that was killed left there, or choose another folder with --dev-tls-cert-dir',
-    cause,
-  })
+  return new CommandError(
+    'server-dev-tls',
+    `${folder} already contains vault-ca.pem, vault-cert.pem or vault-key.pem`,
+    {
+      hint: 'delete the files if a killed server left them behind, or choose another folder with --dev-tls-cert-dir',
+      cause,
+    },
+  )
 }
 
 function namesFor(host: string, more: readonly string[]): string[] {

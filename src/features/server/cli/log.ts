@@ -1,10 +1,9 @@
 /**
- * The log of `plenum server`: one line for each event, either as JSON with Vault's keys, or as the text
- * that Vault writes to a terminal.
+ * The logger of `plenum server`. Writes one line per event, either as JSON with Vault's keys or in Vault's text format.
  *
- * It only accepts events, so that nobody can log anything that is not in one (`terminal/server-events.ts`). The server itself does not
- * know this log. Control characters in names that clients chose (of mounts, of audit files) are escaped, so that they
- * can neither control the terminal nor begin a line.
+ * The logger accepts only the events defined in `terminal/server-events.ts`, so arbitrary data cannot be logged. The
+ * server itself does not depend on this module. Control characters in client-supplied names (mounts, audit files) are
+ * escaped to prevent terminal injection and forged log lines.
  */
 import { visible } from '../../../base/sensitive/index.ts'
 import type { LogFormat, LoggersPort, LogLevel } from '../../../server/index.ts'
@@ -20,9 +19,9 @@ import { type LineStream, writeUnread } from './unblocked-writer.ts'
 
 export interface ServerLog {
   tell(event: ServingEvent): void
-  /** Sets the level of all parts of the server, as the configuration has it. */
+  /** Resets every server module to the configured log level. */
   setLevel(level: LogLevel): void
-  /** Reads and sets the levels of single parts, for `sys/loggers`. */
+  /** Gets and sets the log level of individual modules, for `sys/loggers`. */
   readonly loggers: LoggersPort
   close(): void
 }
@@ -31,17 +30,17 @@ export interface LogOptions {
   readonly level: LogLevel
   readonly format: LogFormat
   readonly stream: LineStream
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
-  /** Ends the process. Called if it should end, but the stream is stuck. */
+  /** Exits the process. Called during shutdown if the stream is blocked. */
   readonly exit: () => void
 }
 
 const SEVERITY: Readonly<Record<LogLevel, number>> = { trace: 0, debug: 1, info: 2, warn: 3, error: 4 }
 
 export function openLog({ level, format, stream, now, exit }: LogOptions): ServerLog {
-  const lineOf = (news: LogEvent): string =>
-    (format === 'json' ? jsonLine : textLine)(news, new Date(now()).toISOString())
+  const lineOf = (entry: LogEvent): string =>
+    (format === 'json' ? jsonLine : textLine)(entry, new Date(now()).toISOString())
   const lines = writeUnread(stream, { lost: (count) => lineOf(logEventOf({ kind: 'lines-lost', count })), exit })
   const isNew = onceAMinute(now)
   const levels = new Map<string, LogLevel>()
@@ -49,8 +48,8 @@ export function openLog({ level, format, stream, now, exit }: LogOptions): Serve
   const levelOf = (part: string): LogLevel => levels.get(part) ?? configured
   return {
     tell(event) {
-      const news = logEventOf(event)
-      if (SEVERITY[news.level] >= SEVERITY[levelOf(news.module)] && isNew(news)) lines.write(lineOf(news))
+      const entry = logEventOf(event)
+      if (SEVERITY[entry.level] >= SEVERITY[levelOf(entry.module)] && isNew(entry)) lines.write(lineOf(entry))
     },
     setLevel(wanted) {
       configured = wanted
@@ -75,7 +74,7 @@ function jsonLine({ level, module, text, facts }: LogEvent, time: string): strin
 
 const LEVEL_WIDTH = '[ERROR]'.length
 
-/** `2026-01-02T03:04:05.678Z [INFO]  core: mount made: path=secret/ type=kv` */
+/** Formats an event as text, such as `2026-01-02T03:04:05.678Z [INFO]  core: message: path=secret/ type=kv`. */
 function textLine({ level, module, text, facts }: LogEvent, time: string): string {
   const pairs = Object.entries(facts).map(([name, value]) => `${name}=${shown(value)}`)
   const tail = pairs.length === 0 ? '' : `: ${pairs.join(' ')}`

@@ -1,11 +1,11 @@
 /**
- * Writes the file that `pid_file` in the configuration names: the id of the server's process without a newline, as
- * Vault writes it.
+ * Writes the PID file specified by `pid_file` in the configuration. As in Vault, it contains the process ID without a
+ * trailing newline.
  *
  * Invariants:
- * - An existing file is replaced and never written into. So a link that somebody put into a shared folder has no effect
- *   (Vault follows it).
- * - A file that another server has written since is not removed.
+ * - An existing file is replaced rather than written to, so a symlink planted in a shared folder is not followed (Vault
+ *   follows it).
+ * - The file is not removed if another server has since overwritten it.
  */
 import { existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -15,29 +15,30 @@ import { writeWhole } from '../../../base/system/whole-files.ts'
 export interface PidFile {
   readonly path: string
   /**
-   * Removes the file, unless it is gone or belongs to another process by now. @throws the system's error if that fails
+   * Removes the PID file, unless it no longer exists or now belongs to another process.
+   * @throws the system error if removal fails
    */
   remove(): void
 }
 
 /**
- * Call this only when the server has its store and its addresses: a second server that does not get them must leave the
- * file of the first one alone. The mode is 0644, minus the umask.
- * @throws {CommandError} 'server-pid-file' if there is no such folder, 'file-unwritable'
+ * Writes the PID file with mode 0644, subject to the umask. Call this only after the server has opened its store and
+ * bound its addresses, so that a second server that fails to start does not overwrite the first server's file.
+ * @throws {CommandError} 'server-pid-file' if the folder does not exist, or 'file-unwritable'
  */
 export function writePidFile(path: string, pid: number): PidFile {
   const folder = dirname(path)
   if (!existsSync(folder)) {
-    throw new CommandError('server-pid-file', `pid_file ${path}: there is no folder ${folder}`, {
-      hint: 'make the folder for the user that the server runs as (systemd: RuntimeDirectory=), or name another file',
+    throw new CommandError('server-pid-file', `cannot write pid_file ${path}: folder ${folder} does not exist`, {
+      hint: "create the folder and make it writable by the server's user (systemd: RuntimeDirectory=), or change pid_file",
     })
   }
   const text = String(pid)
-  writeWhole(path, (beside) => {
-    // A server with the same process id may have left this file when it was killed.
-    rmSync(beside, { force: true })
-    writeFileSync(beside, text, { mode: 0o644, flag: 'wx' })
-    renameSync(beside, path)
+  writeWhole(path, (tempFile) => {
+    // A killed server with the same process ID may have left this temporary file behind.
+    rmSync(tempFile, { force: true })
+    writeFileSync(tempFile, text, { mode: 0o644, flag: 'wx' })
+    renameSync(tempFile, path)
   })
   return {
     path,

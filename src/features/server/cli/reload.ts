@@ -1,8 +1,8 @@
 /**
- * Reads certificates, keys and the log level again when SIGHUP arrives. That signal also opens the audit logs again,
- * but not here.
+ * Reloads certificates, keys and the log level on SIGHUP. The same signal also reopens the audit logs, which
+ * `server.ts` handles.
  *
- * Invariant: if something cannot be read or used, the log says so, and the server continues with what it had.
+ * Invariant: if a file is unreadable or invalid, the error is logged and the server keeps its previous settings.
  */
 import type { EmbeddedServer, Listener } from '../../../server/index.ts'
 import { describeFailure } from '../../../base/findings/failure.ts'
@@ -14,7 +14,7 @@ export interface Reloaded {
   readonly log: ServerLog
   /** The settings that the server was started with. */
   readonly serving: Serving
-  /** Reads the settings again: flags, configuration and the files that it names. */
+  /** Reloads the settings from the flags, the configuration and the files that it references. */
   readonly settle: () => Serving
 }
 
@@ -35,17 +35,17 @@ export function reload({ server, log, serving, settle }: Reloaded): void {
   }
 }
 
-/** The settings that have changed in the configuration, but only take effect after a restart. */
+/** Returns the names of the changed settings that only take effect after a restart. */
 function changedForGood(before: Serving, now: Serving): string[] {
   const parts: readonly (readonly [string, (serving: Serving) => unknown])[] = [
     ['the storage', ({ storage }) => storage],
-    ['where the server listens', ({ listeners }) => listeners.map(placeOf)],
-    ['the lifetime of leases', ({ leaseTtl }) => leaseTtl],
+    ['the listen addresses', ({ listeners }) => listeners.map(placeOf)],
+    ['the lease TTLs', ({ leaseTtl }) => leaseTtl],
     ['user lockout', ({ userLockout }) => userLockout],
-    ['the file of the process id', ({ pidFile }) => pidFile],
-    ['where audit logs may lie', ({ auditFolders }) => auditFolders],
-    ['the reserve for audit logs', ({ auditReserve }) => auditReserve],
-    ['the format of the log', ({ logFormat }) => logFormat],
+    ['the PID file', ({ pidFile }) => pidFile],
+    ['the audit log folders', ({ auditFolders }) => auditFolders],
+    ['the disk reserve for audit logs', ({ auditReserve }) => auditReserve],
+    ['the log format', ({ logFormat }) => logFormat],
   ]
   return parts.filter(([, of]) => JSON.stringify(of(before)) !== JSON.stringify(of(now))).map(([what]) => what)
 }

@@ -1,10 +1,10 @@
 /**
- * `plenum server generate-root`: makes a new root token for somebody who has lost the last one, but has the unseal
- * shares or the key file of `plenum up`. The API needs a token with sudo for that (S16). This command needs none: it
- * opens the store's folder with the key, while no server runs on it.
+ * `plenum server generate-root`: creates a new root token for an operator who has lost the last one but still has the
+ * unseal shares or the key file from `plenum up`. Doing this through the API requires a token with sudo (S16). This
+ * command needs no token because it opens the store directly with the key while the server is stopped.
  *
- * Invariant: the store's audit devices record the token before anybody has it. The token goes to one place only,
- * standard output or a new file with mode 0600, and the key is overwritten in memory.
+ * Invariant: the store's audit devices record the token before it is output. The token is written either to stdout or
+ * to a new file with mode 0600, never both. The key is zeroed in memory afterwards.
  */
 import { closeSync, existsSync, fchmodSync, fsyncSync, openSync, rmSync, writeSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -19,7 +19,7 @@ import { settleServing } from './settings.ts'
 import { keyFromFiles, keyFromTerminal, wrongShares } from '../../../terminal/unseal-shares.ts'
 import type { GenerateRootFlags } from './options.ts'
 
-/** A store on disk, and the folders that its audit logs may be in. */
+/** The folder of an on-disk store, and the folders that may contain its audit logs. */
 interface StoreLocation {
   readonly folder: string
   readonly auditFolders: readonly string[]
@@ -27,18 +27,18 @@ interface StoreLocation {
 
 export async function generateRoot(options: GenerateRootFlags, screen: Screen): Promise<number> {
   refuseWrongCall(options)
-  const place = settlePlace(options)
-  if (!isStoreFolder(place.folder)) throw noStore(`there is no store in ${shown(place.folder)}`)
+  const location = settlePlace(options)
+  if (!isStoreFolder(location.folder)) throw noStore(`no store found in ${shown(location.folder)}`)
   const out = options.out === undefined ? undefined : new PrivateFile(resolve(options.out))
   try {
-    const token = await makeToken(place, options, screen)
+    const token = await makeToken(location, options, screen)
     if (out === undefined) {
-      // A secret on standard output, because that is what this command is for.
+      // Printing the secret to stdout is the purpose of this command.
       screen.print(token.reveal())
       screen.document({ root_token: token.reveal() })
     } else {
       out.write(`${token.reveal()}\n`)
-      screen.say(`the root token is in ${shown(out.path)}, readable by you alone`)
+      screen.say(`wrote the root token to ${shown(out.path)} (readable only by you)`)
       screen.document({ out: out.path })
     }
   } catch (error) {
@@ -47,7 +47,9 @@ export async function generateRoot(options: GenerateRootFlags, screen: Screen): 
   } finally {
     out?.close()
   }
-  screen.say('it may do everything and never expires: revoke it when you are done, with `vault token revoke -self`')
+  screen.say(
+    'the root token has full access and never expires: revoke it with `vault token revoke -self` when you are done',
+  )
   return 0
 }
 
@@ -59,7 +61,7 @@ async function makeToken(
   const core = openCore({
     storage: { kind: 'lmdb', folder },
     auditFolders,
-    // Only the token goes to standard output. Entries of an audit device that writes there go to stderr instead.
+    // Stdout is reserved for the token, so audit devices that log to stdout are redirected to stderr.
     auditPlace: { stdout: (text) => writeTo(screen.io.stderr, text), allowPrefix: true },
     report: (event) => screen.tell({ kind: 'server', event }),
   })
@@ -77,7 +79,7 @@ async function makeToken(
   }
 }
 
-/** A key, and where it comes from, for messages. */
+/** An unseal key, and a description of its source for error messages. */
 interface FoundKey {
   readonly key: Buffer
   readonly from: string
@@ -96,8 +98,8 @@ async function findKey(core: Core, { shares, keyFile }: GenerateRootFlags, scree
   if (shares === undefined && existsSync(own)) return fromFile(own)
   if (screen.interactive) return { key: await keyFromTerminal(threshold, screen), from: SHARES }
   throw wrongCall(
-    'there is no key file of this store here, and no terminal to ask for its unseal shares',
-    'give --shares FILE, --shares - for standard input, or --key-file FILE',
+    'no key file found for this store, and cannot prompt for unseal shares when not running in a terminal',
+    'pass --shares FILE, --key-file FILE, or --shares - to read from stdin',
   )
 }
 
@@ -106,48 +108,45 @@ async function unseal(core: Core, { key, from }: FoundKey): Promise<void> {
     await core.unsealWithKey(key)
   } catch (cause) {
     if (!(cause instanceof Error && 'code' in cause && cause.code === 'invalid-request')) throw cause
-    throw wrongShares(`this store does not open with ${from}`, cause)
+    throw wrongShares(`cannot unseal the store with ${from}`, cause)
   }
 }
 
 function refuseWrongCall({ dev = false, shares, keyFile }: GenerateRootFlags): void {
   if (dev)
     throw wrongCall(
-      'a server of --dev has no stored data, so no root token can be made for it',
-      '`plenum server generate-root --help` shows the options',
+      'cannot generate a root token with --dev: a dev server has no stored data',
+      'run `plenum server generate-root --help` to see the options',
     )
   if (shares !== undefined && keyFile !== undefined)
-    throw wrongCall('the key is given twice: --shares and --key-file', 'leave one out')
+    throw wrongCall('--shares and --key-file cannot be used together', 'pass only one of them')
 }
 
-/** @throws {CommandError} if there is neither `--data` nor `--config` nor a hub */
+/** @throws {CommandError} if neither `--data` nor `--config` is passed and no hub is found */
 function settlePlace(options: GenerateRootFlags): StoreLocation {
   if (options.data === undefined && options.config === undefined) {
-    // Outside of a hub, the message should also name the other options, not only a missing plenum.yaml.
-    if (options.hub === undefined && nearestHub() === undefined) throw noStore(`which store? There is ${noneFrom()}`)
+    // Outside a hub, the error should mention --data and --config, not just the missing plenum.yaml.
+    if (options.hub === undefined && nearestHub() === undefined) throw noStore(`no store specified, and ${noneFrom()}`)
     const { vault, home } = findRun(options)
     return { folder: vault, auditFolders: [home] }
   }
   const { storage, auditFolders } = settleServing(options)
-  if (storage.kind === 'memory') throw noStore('the configuration keeps its store in memory')
+  if (storage.kind === 'memory') throw noStore('the configuration uses in-memory storage, so there is no store on disk')
   return { folder: storage.folder, auditFolders }
 }
 
 function noStore(message: string): CommandError {
   return new CommandError('store-missing', message, {
-    hint: "name the store's folder with --data, its server's configuration with --config, or its hub with --hub",
+    hint: "pass the store's folder with --data, the server's configuration with --config, or the hub with --hub",
   })
 }
 
-/**
- * A new file with mode 0600. It is created before the token is made, so that there is no token if the file cannot be
- * written.
- */
+/** A new file with mode 0600. It is created first, so that no token is generated if the file is not writable. */
 class PrivateFile {
   readonly path: string
   readonly #file: number
 
-  /** @throws {CommandError} when it is there already, or cannot be made */
+  /** @throws {CommandError} if the file already exists or cannot be created */
   constructor(path: string) {
     this.path = path
     try {
@@ -178,7 +177,7 @@ class PrivateFile {
 
 function unwritable(path: string, cause: unknown): CommandError {
   const why = cause instanceof Error ? cause.message : String(cause)
-  const there = cause instanceof Error && 'code' in cause && cause.code === 'EEXIST'
-  const hint = there ? 'name a file that is not there yet' : systemHint(cause)
-  return new CommandError('file-unwritable', `${shown(path)} cannot be written: ${why}`, { hint, cause })
+  const exists = cause instanceof Error && 'code' in cause && cause.code === 'EEXIST'
+  const hint = exists ? 'choose a file that does not exist yet' : systemHint(cause)
+  return new CommandError('file-unwritable', `cannot write ${shown(path)}: ${why}`, { hint, cause })
 }

@@ -1,7 +1,6 @@
 /**
- * `plenum server status`: shows the state of a server, and changes nothing. Whether it is sealed can be asked without a
- * token; the rest is added if there is a token. The exit status is that of `vault status`: 0 unsealed, 2 sealed, 1
- * unknown.
+ * `plenum server status`: shows a server's state without changing anything. The seal status needs no token, and further
+ * details are shown if a token is available. The exit status matches `vault status`: 0 unsealed, 2 sealed, 1 unknown.
  */
 import { noToken, sealStatus, serverStatus, type TokenProvider, VaultClient, VaultError } from '../../../vault/index.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
@@ -15,11 +14,11 @@ import { withClient } from '../../../vault/with-client.ts'
 
 interface Target {
   readonly endpoint: Endpoint
-  /** @throws {CommandError} when no token is to be had. */
+  /** @throws {CommandError} if no token is available. */
   readonly tokens: () => TokenProvider
 }
 
-/** Errors that mean that there is no token, as opposed to a wrong one. */
+/** Error codes that mean the token is missing rather than invalid. */
 const TOKENLESS: ReadonlySet<string> = new Set(['token-missing', 'operator-credentials-missing'])
 
 export async function serverStatusCommand(options: StatusFlags, screen: Screen): Promise<number> {
@@ -32,7 +31,10 @@ export async function serverStatusCommand(options: StatusFlags, screen: Screen):
   return seal.sealed ? 2 : 0
 }
 
-/** The server in `--address` or VAULT_ADDR, else the hub's, else the default address of `plenum server`. */
+/**
+ * Returns the server to query: `--address` or VAULT_ADDR if set, otherwise the hub's server, otherwise the default
+ * address of `plenum server`.
+ */
 async function targetOf(options: StatusFlags, screen: Screen): Promise<Target> {
   const { address, processEnv: env } = options
   const named = address ?? env['VAULT_ADDR'] ?? ''
@@ -61,7 +63,7 @@ async function detailsOf(endpoint: Endpoint, tokens: () => TokenProvider): Promi
   }
 }
 
-/** Errors that explain why the details are missing. Any other error ends the command. */
+/** Maps Vault errors to the reason why the details are unavailable. Any other error fails the command. */
 const UNKNOWN: Readonly<Partial<Record<VaultError['code'], Exclude<Details['kind'], 'known'>>>> = {
   'vault-denied': 'denied',
   'vault-not-found': 'not-plenum',
@@ -69,7 +71,7 @@ const UNKNOWN: Readonly<Partial<Record<VaultError['code'], Exclude<Details['kind
   'vault-sealed': 'sealed',
 }
 
-/** No retries by default: the command shows the state at this moment. */
+/** Creates a client that does not retry by default, because the command should show the current state. */
 function clientOf({ connection }: Endpoint, tokens: TokenProvider): VaultClient {
   return new VaultClient({ ...connection, maxRetries: connection.maxRetries ?? 0, tokens })
 }

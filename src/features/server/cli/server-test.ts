@@ -1,4 +1,4 @@
-/** `plenum server test`: reads calls from stdin and responds on stdout, one line of JSON each. */
+/** `plenum server test`: reads requests from stdin and writes responses to stdout, one line of JSON each. */
 import { createInterface } from 'node:readline'
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { findHub } from '../../../core/runtime/find-hub.ts'
@@ -9,7 +9,10 @@ import { Calls, PROTOCOL } from '../../../testing/calls.ts'
 
 export async function serveTests(options: GlobalOptions, { io }: Screen): Promise<number> {
   if (io.stdin.isTTY === true)
-    throw wrongCall('this command is for test frameworks, which send it JSON', 'see docs/testing.md')
+    throw wrongCall(
+      'this command expects JSON on stdin from a test framework and cannot be run interactively',
+      'see docs/testing.md',
+    )
   const calls = new Calls(() => findHub(options.hub).file)
   const send = (value: object): Promise<void> => writeTo(io.stdout, `${JSON.stringify(value)}\n`)
   try {

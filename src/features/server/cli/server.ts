@@ -1,6 +1,6 @@
 /**
- * `plenum server`: runs the embedded server without a hub, as a replacement for `vault server`. It starts sealed, as
- * Vault does. With --dev it is ready at once, keeps its data only in memory, and prints its unseal key and root token.
+ * `plenum server`: runs the embedded server without a hub, as a replacement for `vault server`. Like Vault, it starts
+ * sealed. With --dev it starts unsealed, stores data only in memory, and prints its unseal key and root token.
  */
 import { mkdirSync } from 'node:fs'
 import { isIP } from 'node:net'
@@ -29,13 +29,13 @@ export async function server(options: ServerFlags, screen: Screen): Promise<numb
   const { devTls: withTls = false, devTlsCertDir: folder, devTlsSan: names = [] } = options
   if (!withTls) {
     if (folder === undefined && names.length === 0) return serve(options, undefined, screen)
-    throw wrongCall(`--dev-tls-${folder === undefined ? 'san' : 'cert-dir'} needs --dev-tls`, 'add --dev-tls')
+    throw wrongCall(`--dev-tls-${folder === undefined ? 'san' : 'cert-dir'} requires --dev-tls`, 'add --dev-tls')
   }
   const unfit = names.find((name) => isIP(name) === 0 && !/^[\w*.-]+$/.test(name))
   if (unfit !== undefined) {
     throw wrongCall(
-      `--dev-tls-san ${unfit} is neither a DNS name nor an address`,
-      'one name each: --dev-tls-san vault.internal --dev-tls-san 10.0.0.7',
+      `invalid --dev-tls-san ${unfit}: expected a DNS name or an IP address`,
+      'repeat the option for each name: --dev-tls-san vault.internal --dev-tls-san 10.0.0.7',
     )
   }
   const devTls = await makeDevTls({ folder, names })
@@ -58,7 +58,7 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
     now: Date.now,
     exit: () => process.exit(),
   })
-  /** Prints text for people, unless the log is JSON: then people are not expected to read along. */
+  /** Prints a human-readable message. Skipped if the log is JSON (meant for programs) or its level is above info. */
   const say = (text: string): void => {
     if (logFormat === 'standard' && !['warn', 'error'].includes(serving.logLevel)) screen.say(text)
   }
@@ -85,13 +85,14 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
         stdout: (text) => writeTo(screen.io.stdout, text),
         allowPrefix: auditPrefix,
         reserveBytes: serving.auditReserve,
-        // A server that keeps its data in memory needs no audit log that goes on when the disk is full.
+        // An in-memory server does not need to reserve disk space to keep auditing when the disk is full.
         holdReserve: storage.kind !== 'memory',
       },
       leaseTtl,
       pidFile: serving.pidFile,
       version,
-      // Done before the server listens, so that it is ready for the first client, and nobody else can initialise it.
+      // A dev server is initialised before it listens, so it is ready for the first client and no one else can
+      // initialise it.
       beforeListen: async (core, local) => {
         if (!dev) return
         const made = await core.initialize({ shares: 1, threshold: 1 })
@@ -130,8 +131,8 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
 }
 
 /**
- * A PID file that cannot be removed is only reported: the server has ended properly, and the next start replaces the
- * file.
+ * Removes the PID file. A failure is only logged, because the server has shut down cleanly and the next start replaces
+ * the file.
  */
 function removePidFile(file: PidFile, log: ServerLog): void {
   try {
@@ -141,10 +142,7 @@ function removePidFile(file: PidFile, log: ServerLog): void {
   }
 }
 
-/**
- * Holds log entries back until the server has started, because the text for people comes first, and announces the log
- * below it.
- */
+/** Buffers log entries until `release` is called, so that the startup banner is printed before the log. */
 function holdBack(log: ServerLog): { readonly tell: ServerLog['tell']; release(): void } {
   let held: ServingEvent[] | undefined = []
   return {
@@ -161,7 +159,7 @@ function tellSealed({ address, addresses, core }: EmbeddedServer, screen: Screen
   const next = core.initialized
     ? 'unseal it with `vault operator unseal`'
     : 'initialise it with `vault operator init`, then unseal it'
-  say(`sealed; export VAULT_ADDR=${address} and ${next}. Ctrl-C stops it, the data stays.`)
+  say(`the server is sealed: export VAULT_ADDR=${address} and ${next}. Press Ctrl-C to stop it (data is kept).`)
 }
 
 function tellOpen(
@@ -170,22 +168,22 @@ function tellOpen(
   screen: Screen,
   say: (text: string) => void,
 ): void {
-  // This prints secrets on purpose: `--dev` asks for them.
+  // Printing the secrets is intentional in `--dev` mode.
   const { unsealKey, rootToken, authorityFile } = secrets
   screen.print(devBanner(address, secrets))
   const caCert = authorityFile === undefined ? {} : { ca_cert: authorityFile }
   screen.document({ address, addresses, ...caCert, unseal_key: unsealKey, root_token: rootToken.reveal(), dev: true })
   say(
-    'dev mode: NOT SAFE for production (in memory, unsealed, root token on the screen). Ctrl-C stops it and forgets everything.',
+    'dev mode: NOT SAFE for production (in memory, unsealed, root token printed). Press Ctrl-C to stop the server and discard all data.',
   )
 }
 
-/** A placeholder that is never connected to: requests go straight to the server in this process. */
+/** A placeholder address that is never connected to. Requests go directly to the in-process server. */
 const IN_PROCESS = 'http://127.0.0.1'
 
 /**
- * Prepares the server like `vault server -dev`: with KV version 2 (or 1) at `secret/`, and a root token with the
- * requested text.
+ * Sets up the server like `vault server -dev`: mounts KV version 2 (or 1) at `secret/` and, if requested, creates a
+ * root token with the given ID. Returns the root token.
  */
 async function fillDev(
   local: LocalServer,

@@ -1,6 +1,6 @@
 /**
- * Makes the settings of `plenum server` from its options and its configuration files. Reads files, but starts nothing
- * and writes nothing.
+ * Resolves the settings of `plenum server` from its options and configuration files. Only reads files and has no other
+ * side effects.
  */
 import { readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -27,14 +27,14 @@ export interface Serving extends Pick<ServerConfig, 'leaseTtl' | 'userLockout' |
   /** Vault's name for this kind of storage. */
   readonly storageType: string
   readonly listeners: readonly Listener[]
-  /** Absolute. */
+  /** Absolute paths of the folders that audit devices may write to. */
   readonly auditFolders: readonly string[]
-  /** Absolute. */
+  /** The absolute path of the PID file. */
   readonly pidFile: string | undefined
-  /** Bytes of disk that are to stay free for audit logs. */
+  /** Disk space to reserve for audit logs, in bytes. */
   readonly auditReserve: number
   readonly logLevel: LogLevel
-  /** Undefined if nobody has chosen a format: then a terminal gets text, and everything else JSON. */
+  /** If undefined, the log is text in a terminal and JSON otherwise. */
   readonly logFormat: LogFormat | undefined
 }
 
@@ -42,8 +42,8 @@ const DEFAULT_PORT = 8200
 const DEFAULT_RESERVE_MIB = 64
 
 /**
- * `devTls` has the certificate files for the listener of `--dev`.
- * @throws {CommandError | ProblemsError} for a wrong call, or with everything that is wrong in a configuration.
+ * Resolves the server's settings. `devTls` provides the certificate files for the `--dev` listener.
+ * @throws {CommandError | ProblemsError} for invalid options, or with all the problems found in a configuration file.
  */
 export function settleServing(options: ServerFlags, devTls?: DevTlsFiles): Serving {
   const { auditFolder } = options
@@ -66,28 +66,30 @@ export function settleServing(options: ServerFlags, devTls?: DevTlsFiles): Servi
   }
 }
 
-/** A folder stands for its `.hcl` and `.json` files, in the order of their names. */
+/** Expands a folder to its `.hcl` and `.json` files, sorted by name. A file path is returned as is. */
 function filesOf(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path]
   const files = readdirSync(path).filter((name) => /\.(?:hcl|json)$/.test(name))
   if (files.length > 0) return files.sort().map((name) => join(path, name))
-  throw new CommandError('server-config', `${path} holds no .hcl or .json file`, {
-    hint: 'name a configuration file, or a folder of them',
+  throw new CommandError('server-config', `no .hcl or .json files found in ${path}`, {
+    hint: 'point --config to a configuration file, or to a folder that contains one',
   })
 }
 
-/** In bytes. A larger file is no configuration, but given by mistake. */
+/** The size limit of a configuration file, in bytes. A larger file was almost certainly passed by mistake. */
 const MAX_CONFIG_SIZE = 1024 * 1024
 
 function readConfigFile(path: string): ServerConfig {
   const bytes = readBytes(path, MAX_CONFIG_SIZE)
   if (bytes.length > MAX_CONFIG_SIZE)
-    throw new CommandError('server-config', `${path} is larger than 1 MB`, { hint: 'is this the configuration?' })
+    throw new CommandError('server-config', `${path} is larger than 1 MB`, {
+      hint: 'check that --config points to a server configuration file',
+    })
   const { text, badLines } = decodeText({ bytes })
   const [badLine] = badLines
   if (badLine !== undefined)
-    throw new CommandError('server-config', `${path}:${badLine}: this line is not UTF-8`, {
-      hint: 'save the file as UTF-8; otherwise a path in it would name another folder',
+    throw new CommandError('server-config', `${path}:${badLine}: invalid UTF-8`, {
+      hint: 'save the file as UTF-8 so that the paths in it are read correctly',
     })
   const read = readServerConfig(text)
   if (read.kind === 'config') return read.config
@@ -101,8 +103,8 @@ function readConfigFile(path: string): ServerConfig {
 }
 
 /**
- * Combines several files: the listeners and audit folders of all of them count, and of every other setting the last
- * one.
+ * Merges several configuration files. Listeners and audit folders are concatenated. For every other setting, the last
+ * file wins.
  */
 function mergeConfigs(configs: readonly ServerConfig[]): ServerConfig {
   const last = <T>(pick: (config: ServerConfig) => T | undefined): T | undefined =>
@@ -129,19 +131,19 @@ function settleStorage(
   const memory = { storage: { kind: 'memory' }, storageType: 'inmem' } as const
   const refuse = (message: string): CommandError =>
     new CommandError('server-storage', message, {
-      hint: 'plenum server --data FOLDER, plenum server --config FILE, or plenum server --dev to try something out',
+      hint: 'pass either --data FOLDER, --config FILE, or --dev for a temporary in-memory server',
       status: 2,
     })
   if (dev) {
-    if (data !== undefined) throw refuse('--dev keeps nothing and accepts no --data')
+    if (data !== undefined) throw refuse('--data cannot be used with --dev, which runs in memory')
     if (storage?.kind === 'folder')
-      throw refuse(`--dev keeps nothing, and the configuration says storage "${storage.type}"`)
+      throw refuse(`--dev runs in memory, but the configuration specifies storage "${storage.type}"`)
     return memory
   }
   if (data !== undefined && storage !== undefined)
-    throw refuse('the store has two places: --data and the configuration')
+    throw refuse('storage is specified twice: by --data and in the configuration')
   if (data !== undefined) return { storage: { kind: 'lmdb', folder: resolve(data) }, storageType: 'file' }
-  if (storage === undefined) throw refuse('the server has no place for its store')
+  if (storage === undefined) throw refuse('no storage is specified for the server')
   if (storage.kind === 'memory') return memory
   return { storage: { kind: 'lmdb', folder: resolve(storage.path) }, storageType: storage.type }
 }
@@ -153,16 +155,16 @@ function settleListeners(
 ): readonly Listener[] {
   const refuse = (message: string, hint: string): CommandError =>
     new CommandError('server-listeners', message, { hint, status: 2 })
-  // Without --dev, `--dev-listen-address` is ignored, as in Vault: its environment variable may be set for servers of
-  // both kinds.
+  // As in Vault, `--dev-listen-address` is ignored without --dev, because its environment variable may be set for both
+  // dev and regular servers.
   const wanted = dev && devListenAddress !== '' ? devListenAddress : undefined
   const place = wanted === undefined ? undefined : parseAddress(wanted)
   if (wanted !== undefined && place === undefined)
     throw refuse('--dev-listen-address must be HOST:PORT', 'for example 127.0.0.1:8200')
   if (port !== undefined && (place !== undefined || (!dev && listeners.length > 0))) {
     throw refuse(
-      `the listen address is given twice: --port and ${place === undefined ? 'the configuration' : '--dev-listen-address'}`,
-      'leave --port out',
+      `the listen address is specified by both --port and ${place === undefined ? 'the configuration' : '--dev-listen-address'}`,
+      'remove --port',
     )
   }
   const own = dev || listeners.length === 0
@@ -174,7 +176,10 @@ function settleListeners(
   return [...(own ? [first] : []), ...listeners].map(withFiles)
 }
 
-/** Reads the listener's certificate and key into memory. If that fails, the system's own error names the file. */
+/**
+ * Reads the listener's certificate and key into memory. Read errors are not wrapped, since they already include the
+ * file name.
+ */
 function withFiles(listener: ConfiguredListener): Listener {
   if (listener.kind === 'unix') return { ...listener, path: resolve(listener.path) }
   const { tls, ...rest } = listener

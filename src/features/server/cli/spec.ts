@@ -4,18 +4,18 @@ import { GENERATE_ROOT_OPTIONS, SERVER_OPTIONS, STATUS_OPTIONS } from './options
 
 export const SERVER_COMMAND = defineCommand({
   name: 'server',
-  summary: 'Run the embedded Vault-compatible server on its own',
+  summary: 'Run the embedded Vault-compatible server without a hub',
   description:
-    'Runs the embedded server on a folder of its own, without a hub. It starts sealed and uninitialised, as Vault does: initialise and unseal it over the API. With --dev it runs in memory, unsealed, with a root token it prints: NOT SAFE for production. Takes the place of `vault server`: flags with one dash and configuration files in HCL or JSON are understood.',
+    'Runs the embedded server with its own data folder, without a hub. Like Vault, it starts sealed and uninitialised: initialise and unseal it through the API. With --dev it runs unsealed in memory and prints a root token, which is NOT SAFE for production. It can replace `vault server`: single-dash flags and HCL or JSON configuration files are supported.',
   options: SERVER_OPTIONS,
   examples: ['plenum server --data ./vault', 'plenum server -config=vault.hcl', 'plenum server -dev'],
   run: async (options, screen) => (await import('./server.ts')).server(options, screen),
   commands: [
     defineCommand({
       name: 'generate-root',
-      summary: 'Create a root token for a stopped store from its unseal shares',
+      summary: "Create a root token offline from a server's unseal shares",
       description:
-        'Makes a root token for whoever has lost the last one: on the store of a server that is stopped, with its unseal shares, or with the key file that `plenum up` made. Asks for the shares without showing them, or reads them from files or standard input; finds the key file by itself. Without --data and --config it is the store of the hub. Prints the token once; the audit devices of the store record it.',
+        "Creates a new root token if you have lost the last one. The server must be stopped, and you need either its unseal shares or the key file created by `plenum up`. Shares are read from a hidden prompt, from files or from stdin. The key file is found automatically. Without --data or --config, the hub's store is used. The token is printed once, and its creation is recorded by the store's audit devices.",
       options: GENERATE_ROOT_OPTIONS,
       examples: [
         'plenum server generate-root --data ./vault',
@@ -26,9 +26,9 @@ export const SERVER_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'status',
-      summary: "Show a server's seal, listeners, tokens and audit devices",
+      summary: "Show a server's seal status, listeners, tokens and audit devices",
       description:
-        "Shows the state of the server at VAULT_ADDR or --address, else of the hub's own, else at http://127.0.0.1:8200. Whether it is initialised and sealed needs no token; the rest needs one that may read sys/plenum/status. Exit status: 0 unsealed, 2 sealed, 1 unknown.",
+        "Shows the status of the server at --address or VAULT_ADDR. Defaults to the hub's server, or to http://127.0.0.1:8200 outside a hub. No token is needed to see whether the server is initialised and sealed. Other details require a token that can read sys/plenum/status. Exit status: 0 unsealed, 2 sealed, 1 unknown.",
       options: STATUS_OPTIONS,
       examples: [
         'plenum server status',
@@ -41,7 +41,7 @@ export const SERVER_COMMAND = defineCommand({
       name: 'test',
       summary: 'Serve throwaway copies of the hub to a test framework',
       description:
-        "Runs in-memory servers that hold the hub with placeholder values. It reads calls from stdin and responds on stdout, one line of JSON each, and exits when its input is closed. Plenum's pytest plugin uses it; docs/testing.md lists the calls.",
+        "Runs in-memory servers that contain the hub's entries with placeholder values. Reads requests from stdin and writes responses to stdout, one line of JSON each, and exits when stdin is closed. Used by Plenum's pytest plugin. See docs/testing.md for the supported requests.",
       examples: ['plenum server test < calls.jsonl'],
       run: async (options, screen) => (await import('./server-test.ts')).serveTests(options, screen),
     }),

@@ -1,7 +1,7 @@
 /**
- * The text that `plenum server status` prints, and its document for `--json`. Pure.
+ * Formats the text and `--json` output of `plenum server status`. Pure.
  *
- * Control characters in text from the server are escaped, so that they cannot control the terminal.
+ * Control characters in strings from the server are escaped to prevent terminal injection.
  */
 import type { Paint } from '../../../core/plan/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
@@ -9,24 +9,24 @@ import type { AuditDeviceHealth, SealStatus, ServerStatus } from '../../../vault
 import { table } from '../../../base/text/table.ts'
 import { isoSecond } from '../../../base/text/time.ts'
 
-/** The details that need a token, or why they are missing. */
+/** The status details that require a token, or the reason why they are unavailable. */
 export type Details =
   | { readonly kind: 'known'; readonly status: ServerStatus }
   | { readonly kind: 'sealed' | 'no-token' | 'denied' | 'not-plenum' }
 
 export interface StatusReport {
   readonly address: string
-  /** Where the address comes from: `VAULT_ADDR`, `plenum up`. */
+  /** The source of the address, such as `VAULT_ADDR` or `plenum up`. */
   readonly source: string
   readonly seal: SealStatus
   readonly details: Details
 }
 
 const WHY_NO_MORE: Readonly<Record<Exclude<Details['kind'], 'known'>, string>> = {
-  sealed: 'nothing more is known of a sealed server',
-  'no-token': 'needs a token that may read sys/plenum/status: set VAULT_TOKEN',
-  denied: 'needs a token that may read sys/plenum/status; this one may not, or is not valid here',
-  'not-plenum': "this is no server of Plenum's: there is no sys/plenum/status",
+  sealed: 'not available while the server is sealed',
+  'no-token': 'set VAULT_TOKEN to a token that can read sys/plenum/status',
+  denied: 'the token is invalid or is not allowed to read sys/plenum/status',
+  'not-plenum': 'not a Plenum server (sys/plenum/status not found)',
 }
 
 export function statusText({ address, source, seal, details }: StatusReport, paint: Paint): string {
@@ -36,7 +36,7 @@ export function statusText({ address, source, seal, details }: StatusReport, pai
     ['store', seal.storageType ?? 'unknown'],
     ...(details.kind === 'known'
       ? knownRows(details.status, seal, paint)
-      : [['API', `Vault ${seal.version}`] as const, ['more', paint.dim(WHY_NO_MORE[details.kind])] as const]),
+      : [['API', `Vault ${seal.version}`] as const, ['details', paint.dim(WHY_NO_MORE[details.kind])] as const]),
   ]
   const lines = table(rows, { colored: true }).map((line) => `  ${line}`)
   return [`plenum server status: ${visible(address)} (${source})`, '', ...lines].join('\n')
@@ -45,11 +45,11 @@ export function statusText({ address, source, seal, details }: StatusReport, pai
 function stateText({ initialized, sealed, progress, threshold }: SealStatus, paint: Paint): string {
   if (!initialized) return paint.bad('not initialised')
   if (!sealed) return paint.good('unsealed')
-  return paint.bad(progress === 0 ? 'sealed' : `sealed, ${progress} of ${threshold} shares given`)
+  return paint.bad(progress === 0 ? 'sealed' : `sealed, ${progress} of ${threshold} shares provided`)
 }
 
 function splitText({ shares, threshold }: SealStatus): string {
-  return shares === 1 ? 'one share' : `${shares} shares, any ${threshold} of them`
+  return shares === 1 ? 'one share' : `${shares} shares, threshold ${threshold}`
 }
 
 function knownRows(
@@ -58,13 +58,13 @@ function knownRows(
   paint: Paint,
 ): (readonly [string, string])[] {
   return [
-    ['version', `Plenum ${visible(version)}, API of Vault ${visible(seal.version)}`],
-    ['up', `${spanText(uptimeSeconds)}, since ${isoSecond(started)}`],
-    ...listeners.map((one, index) => [index === 0 ? 'listens' : '', visible(one)] as const),
+    ['version', `Plenum ${visible(version)}, Vault API ${visible(seal.version)}`],
+    ['uptime', `${spanText(uptimeSeconds)}, since ${isoSecond(started)}`],
+    ...listeners.map((one, index) => [index === 0 ? 'listeners' : '', visible(one)] as const),
     ['key', `term ${key.term} since ${isoSecond(key.installed)}, ${counted(key.encryptions)} encryptions`],
-    ['tokens', `${counted(tokens)}, of which ${counted(leases)} expire`],
+    ['tokens', `${counted(tokens)} (${counted(leases)} with an expiry)`],
     ...(audit.length === 0
-      ? [['audit', paint.warn('no device: requests are not recorded')] as const]
+      ? [['audit', paint.warn('no audit device enabled: requests are not logged')] as const]
       : audit.flatMap((device) => deviceRows(device, paint))),
   ]
 }
@@ -75,16 +75,16 @@ function deviceRows(device: AuditDeviceHealth, paint: Paint): (readonly [string,
   const reason = lastFailure === undefined ? '' : visible(lastFailure.reason)
   return [
     [`audit ${visible(path)}`, `${type} ${visible(place)}`],
-    ['', failingSince === undefined ? counts : paint.bad(`fails since ${isoSecond(failingSince)}; ${counts}`)],
+    ['', failingSince === undefined ? counts : paint.bad(`failing since ${isoSecond(failingSince)}; ${counts}`)],
     ...(lastFailure === undefined ? [] : [['', `last failure ${isoSecond(lastFailure.time)}: ${reason}`] as const]),
     ...(disk === undefined ? [] : [['', diskText(disk, paint)] as const]),
   ]
 }
 
 function diskText({ free, reserve, held }: NonNullable<AuditDeviceHealth['disk']>, paint: Paint): string {
-  const room = free === undefined ? 'how much room its disk has is not known' : `${sizeText(free)} free on its disk`
+  const room = free === undefined ? 'free disk space unknown' : `${sizeText(free)} free on disk`
   const kept =
-    held === undefined ? `warns below ${sizeText(reserve)}` : `reserve ${sizeText(held)} of ${sizeText(reserve)}`
+    held === undefined ? `warns below ${sizeText(reserve)}` : `${sizeText(held)} of ${sizeText(reserve)} reserved`
   const text = `${room}, ${kept}`
   return free === undefined || free < reserve ? paint.warn(text) : text
 }

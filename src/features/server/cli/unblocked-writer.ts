@@ -1,29 +1,30 @@
 /**
- * Writes lines to a stream that perhaps nobody reads. A pipe, for example, takes only 64 KiB while its reader sleeps.
+ * Writes lines without blocking to a stream that may have no active reader. For example, a pipe accepts only 64 KiB
+ * while its reader is idle.
  *
- * Invariant: writing a line never waits. Lines that the stream does not take yet are kept up to a limit; beyond it they
- * are dropped, and a line says how many once there is room again. None of this keeps the process from ending.
+ * Invariant: writing a line never blocks. Pending lines are buffered up to a limit and then dropped. Once the stream
+ * drains, a line reports how many were dropped. Pending lines never prevent the process from exiting.
  */
 
 export interface LineStream {
-  /** As `Writable.write`. */
+  /** Same contract as `Writable.write`. */
   write(text: string, done: (error?: Error | null) => void): unknown
 }
 
 export interface Lines {
   write(line: string): void
-  /** Called when the process is to end. Lines that are still stuck do not keep it running. */
+  /** Call this on shutdown, so that lines that are still pending do not keep the process running. */
   close(): void
 }
 
 export interface UnreadOptions {
-  /** The line that says how many were dropped. */
+  /** Returns the line that reports how many lines were dropped. */
   readonly lost: (count: number) => string
-  /** Characters that may wait. Default 256 Ki. */
+  /** The maximum number of characters to buffer. Default: 256 * 1024. */
   readonly most?: number
-  /** Ends the process. Called some time after `close` if the stream is still stuck. */
+  /** Exits the process. Called shortly after `close` if the stream is still blocked. */
   readonly exit: () => void
-  /** How long to wait after `close`, in ms. Default 1000. */
+  /** How long to wait after `close` before calling `exit`, in ms. Default: 1000. */
   readonly patience?: number
 }
 

@@ -9,16 +9,22 @@ import { withServer } from './with-server.ts'
 export async function env(options: EnvFlags, screen: Screen): Promise<number> {
   const { format = 'shell', out, reveal = false } = options
   if (out !== undefined && options.format === undefined)
-    throw wrongCall('--out needs --format, because each reader has its own quoting', 'choose shell, compose or systemd')
+    throw wrongCall(
+      '--out requires --format, because each format quotes values differently',
+      'pass --format shell, compose or systemd',
+    )
   if (out === undefined && !reveal && options.format !== undefined)
-    throw wrongCall('--format needs a place for the values', 'add --out FILE, or --reveal to print them')
+    throw wrongCall(
+      '--format requires --out or --reveal',
+      'pass --out FILE to write the values to a file, or --reveal to print them',
+    )
   const variables = await withServer(options, screen, (address) => readVariables({ ...options, address }, screen))
   if (out !== undefined) {
     writeEnvFile(out, envText(variables, format))
-    screen.say(`Wrote ${out} for ${format}. It holds secrets: never commit it.`)
+    screen.say(`Wrote ${out} in ${format} format. The file contains secrets, so do not commit it.`)
   } else if (!reveal) {
     for (const { name } of variables) screen.print(name)
-    screen.say('These are the names. --out FILE writes the values, and --reveal prints them.')
+    screen.say('Showing names only. Pass --out FILE to write the values to a file, or --reveal to print them.')
   } else if (!screen.json) screen.verbatim(envText(variables, format).reveal().trimEnd())
   screen.document({
     file: out,

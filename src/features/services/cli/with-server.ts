@@ -1,4 +1,7 @@
-/** `exec` and `env` start the hub's server if needed. With --credentials there may be no plenum.yaml. */
+/**
+ * Starts the hub's server on demand for `exec` and `env`. This is skipped with --credentials, which works without a
+ * plenum.yaml.
+ */
 import type { Screen } from '../../../terminal/screen.ts'
 import { withServerOnDemand } from '../../lifecycle/cli/index.ts'
 import type { ServiceChoice } from '../find-service.ts'

@@ -6,49 +6,50 @@ import { DATABASE, PROJECT_RULES } from '../../../terminal/shared-options.ts'
 
 export const SYNC_OPTIONS = {
   ...DATABASE,
-  '--once': 'one pass, then exit: 0 if all is in step, 1 if somebody has to act',
-  '--dry-run': 'show what one pass would do, and write nothing',
-  '--interval <duration>': { help: 'time between two looks at the tables', default: '2s', parse: parseDuration },
+  '--once': 'run one pass; exit 0 if in sync, 1 if anything needs attention',
+  '--dry-run': 'show what one pass would do without writing anything',
+  '--interval <duration>': { help: "how often to poll Airflow's tables", default: '2s', parse: parseDuration },
   '--full-every <duration>': {
-    help: 'time between two full comparisons with Vault (default: 10m; 1m with --both-ways)',
+    help: 'how often to run a full comparison with Vault (default: 10m; 1m with --both-ways)',
     parse: parseDuration,
   },
   '--listen <place>': {
-    help: '/healthz and /metrics at HOST:PORT, or none',
+    help: 'HOST:PORT to serve /healthz and /metrics on, or none',
     default: '127.0.0.1:9464',
     parse: parsePlace,
   },
-  // Importing `CONFLICT_RULES` would load sync, the hub and both clients at the start of every command.
+  // The choices are repeated here because importing `CONFLICT_RULES` would load sync, the hub and both clients on every
+  // command's startup.
   '--on-conflict <rule>': {
-    help: 'what to do if both sides have changed',
+    help: 'what to do if an entry changed in both Airflow and Vault',
     choices: ['report', 'airflow-wins', 'vault-wins'],
     default: 'report',
   },
-  '--both-ways': "also write changes in Vault that contain no secret to Airflow's database",
+  '--both-ways': "also copy non-secret changes from Vault to Airflow's database",
   '--delete-gone <set>': {
-    help: 'after sync has stopped because many rows are gone: delete this set in Vault too',
+    help: 'confirm a bulk deletion that paused sync: delete this set from Vault too',
     conflicts: ['keepGone'],
   },
-  '--keep-gone <set>': 'in the same case: keep this set in Vault, and follow the rest',
+  '--keep-gone <set>': 'reject a bulk deletion that paused sync: keep this set in Vault',
   '--undelete [pass]': {
-    help: 'restore in Vault what sync deleted (default: the last time it deleted many)',
+    help: 'restore entries that sync deleted from Vault (default: the last bulk deletion)',
     preset: 'last',
   },
   '--since <time>': {
-    help: 'with --undelete: everything deleted since then (2h, 3d, 2026-01-31T12:00Z)',
+    help: 'with --undelete: restore deletions since this time (2h, 3d, 2026-01-31T12:00Z)',
     parse: parseMoment,
   },
-  '-y, --yes': 'with --undelete: do it without asking',
-  '--status': 'state of the sync that runs at --listen; exit status 1 if somebody has to act',
-  '--print-trigger': 'print the SQL that makes PostgreSQL report changes at once, and exit',
+  '-y, --yes': 'with --undelete: skip the confirmation prompt',
+  '--status': 'show the status of the sync at --listen; exit 1 if it needs attention',
+  '--print-trigger': 'print the SQL trigger that makes PostgreSQL notify sync of changes, and exit',
   '--only <pattern>': {
-    help: 'follow only what matches: an id with * and ?, or kind:pattern (variable:report_*)',
+    help: 'sync only matching IDs: a pattern with * and ?, or kind:pattern (variable:report_*)',
     repeat: true,
   },
-  '--except <pattern>': { help: 'do not follow what matches', repeat: true },
+  '--except <pattern>': { help: 'do not sync matching IDs', repeat: true },
   ...PROJECT_RULES,
-  '--with-defaults': "also follow Airflow's own default connections that nobody has edited",
-  '--open-teams': 'no warning that tasks of every team can read what belongs to one team in Airflow',
+  '--with-defaults': "also sync Airflow's unmodified default connections",
+  '--open-teams': "do not warn that every team's tasks can read one Airflow team's entries",
   '--port <port>': { help: 'port of the embedded server, if --once has to start it', parse: parsePort },
   '--schedule <by>': {
     ...SERVICE_OPTION,

@@ -1,41 +1,41 @@
-/** Describes what sync did: a line for each event, in words or as JSON. Pure. */
+/** Formats sync events as text or JSON, one line per event. Pure. */
 import type { Paint, Row } from '../../../core/plan/index.ts'
 import type { ConflictWhat, Health, LeftWhy, Outcome, OutcomeKind, SyncEvent } from '../model/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
 
 const CONFLICTS: Readonly<Record<ConflictWhat, string>> = {
-  'both-changed': 'changed in Airflow and in Vault since they were last in step',
-  'goes-back': 'the row has a secret that was revoked, or replaced in Vault',
-  'never-in-step': 'Airflow and Vault have had two values since before sync',
+  'both-changed': 'changed in both Airflow and Vault since they were last in sync',
+  'goes-back': 'the row in Airflow contains a secret that was revoked or replaced in Vault',
+  'never-in-step': 'Airflow and Vault already had different values before the first sync',
   'deleted-in-vault': 'changed in Airflow, deleted in Vault',
   'deleted-in-airflow': 'changed in Vault, deleted in Airflow',
 }
 
 const LEFT: Readonly<Record<LeftWhy | 'secret-in-vault', string>> = {
-  'vault-ahead': 'changed only in Vault, or kept there without a row: Airflow reads the value in Vault',
-  'deleted-in-vault': 'deleted only in Vault: delete it in Airflow too, or save it there again',
-  kept: 'deleted in Airflow; Vault had it before sync and keeps it',
-  declared: 'plenum.yaml says where its value comes from: the row in Airflow is shadowed',
-  'other-hub': "another hub's object has this name in Vault",
-  'secret-in-vault': 'changed only in Vault, and the change contains a secret: not written to Airflow',
+  'vault-ahead': 'changed only in Vault, or kept in Vault after its row was deleted: Airflow uses the value from Vault',
+  'deleted-in-vault': 'deleted only in Vault: delete it in Airflow too, or save it again in Airflow',
+  kept: 'deleted in Airflow, but kept in Vault because sync did not create it',
+  declared: 'its source is declared in plenum.yaml, so the row in Airflow is ignored',
+  'other-hub': 'an entry with this name in Vault belongs to another hub',
+  'secret-in-vault': 'changed only in Vault; not copied to Airflow because the change contains a secret',
 }
 
 type OutcomeTexts = { readonly [Kind in OutcomeKind]: (outcome: Extract<Outcome, { kind: Kind }>) => string }
 
 const OUTCOME_TEXTS: OutcomeTexts = {
-  'in-step': () => 'in step',
+  'in-step': () => 'in sync',
   nothing: () => 'nothing to do',
   created: ({ version, project }) => `created, version ${version}, project ${project}`,
-  updated: ({ version, conflict }) => `version ${version}${decided(conflict, 'Airflow')}`,
+  updated: ({ version, conflict }) => `updated to version ${version}${decided(conflict, 'Airflow')}`,
   deleted: ({ version, conflict }) => `deleted (version ${version} can be undeleted)${decided(conflict, 'Airflow')}`,
-  recorded: ({ conflict }) => `in step${decided(conflict, 'Vault')}`,
+  recorded: ({ conflict }) => `in sync${decided(conflict, 'Vault')}`,
   described: () => 'description or team changed',
-  'carried-back': ({ version, fields }) => `version ${version} of Vault written to Airflow: ${fields.join(', ')}`,
+  'carried-back': ({ version, fields }) => `copied version ${version} from Vault to Airflow: ${fields.join(', ')}`,
   left: ({ why }) => LEFT[why],
   conflict: ({ what }) => `conflict: ${CONFLICTS[what]}`,
-  held: () => 'its row was deleted together with many others: kept until --delete-gone or --keep-gone decides',
-  raced: () => 'somebody else changed it at the same time; the next pass looks at it again',
+  held: () => 'part of a bulk deletion in Airflow: kept in Vault until you pass --delete-gone or --keep-gone',
+  raced: () => 'changed concurrently by another client; will retry in the next pass',
   failed: ({ text }) => text,
 }
 
@@ -45,9 +45,9 @@ function decided(conflict: ConflictWhat | undefined, winner: string): string {
 
 type Sign = Pick<Row, 'sign' | 'tone'>
 
-/** `counted` follows the number of such objects in a total. */
+/** How each kind of outcome is displayed. `counted` is the label after the count in the summary line. */
 const LOOKS: Readonly<Record<OutcomeKind, Sign & { readonly counted: string }>> = {
-  'in-step': { sign: '=', tone: 'dim', counted: 'in step' },
+  'in-step': { sign: '=', tone: 'dim', counted: 'in sync' },
   nothing: { sign: '=', tone: 'dim', counted: 'without a row' },
   created: { sign: '+', tone: 'good', counted: 'created' },
   updated: { sign: '~', tone: 'warn', counted: 'updated' },
@@ -55,10 +55,10 @@ const LOOKS: Readonly<Record<OutcomeKind, Sign & { readonly counted: string }>> 
   recorded: { sign: '=', tone: 'dim', counted: 'recorded' },
   described: { sign: '~', tone: 'warn', counted: 'with a new description or team' },
   'carried-back': { sign: '<', tone: 'warn', counted: 'written to Airflow' },
-  left: { sign: '.', tone: 'dim', counted: 'left' },
+  left: { sign: '.', tone: 'dim', counted: 'skipped' },
   conflict: { sign: '!', tone: 'bad', counted: 'in conflict' },
   held: { sign: '!', tone: 'bad', counted: 'held' },
-  raced: { sign: '.', tone: 'dim', counted: 'to be looked at again' },
+  raced: { sign: '.', tone: 'dim', counted: 'to be retried' },
   failed: { sign: 'x', tone: 'bad', counted: 'failed' },
 }
 
@@ -73,16 +73,15 @@ function lineOf(address: string, { sign, tone }: Sign, words: string, paint: Pai
   return table([row], { minWidths: ['  + connection'.length], colored: true }).join('')
 }
 
-/** A line for a deleted object that can be restored. */
+/** Formats the line for a deleted entry that can be restored. */
 export function deletedLine(address: string, version: number, paint: Paint): string {
   return lineOf(address, { sign: '+', tone: 'good' }, `version ${version}`, paint)
 }
 
-/** What can be done about a conflict. */
 export const CONFLICT_HINT =
-  'save the value that is right in Airflow and in Vault, or let --on-conflict airflow-wins or vault-wins decide'
+  'save the correct value in both Airflow and Vault, or pass --on-conflict airflow-wins or vault-wins'
 
-/** `1012 objects: 1000 in step, 10 created, 2 in conflict`. */
+/** Returns a summary such as `1012 entries: 1000 in sync, 10 created, 2 in conflict`. */
 export function countText(outcomes: Iterable<readonly [string, Outcome]>): string {
   const counts = new Map<OutcomeKind, number>()
   let all = 0
@@ -93,13 +92,14 @@ export function countText(outcomes: Iterable<readonly [string, Outcome]>): strin
     all += 1
   }
   const parts = [...counts].map(([kind, count]) => `${count} ${LOOKS[kind].counted}`)
-  return `${plural(all, 'object')}${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`
+  return `${plural(all, 'entry', 'entries')}${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`
 }
 
-/** `ok: the last pass began 1.2 s ago`, and what is wrong below it. */
+/** Returns a status line such as `ok: the last pass began 1.2 s ago`, followed by the current error, if any. */
 export function healthText({ status, lagSeconds, conflicts, problems, trouble }: Health): string {
-  const last = lagSeconds === null ? 'no pass is complete yet' : `the last pass began ${seconds(lagSeconds * 1000)} ago`
-  const waiting = problems === 0 ? '' : `; ${problems} to look at, ${conflicts} of them in conflict`
+  const last =
+    lagSeconds === null ? 'no pass has completed yet' : `the last pass began ${seconds(lagSeconds * 1000)} ago`
+  const waiting = problems === 0 ? '' : `; ${problems} needing attention (${conflicts} in conflict)`
   const why = trouble === null ? [] : [trouble.text, ...(trouble.hint ?? '').split('\n')]
   return [`${status}: ${last}${waiting}`, ...why.filter((line) => line !== '').map((line) => `  ${line}`)].join('\n')
 }
@@ -108,11 +108,11 @@ export function seconds(ms: number): string {
   return ms < 950 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`
 }
 
-/** One line of JSON, for `--json`. `now`: Unix ms. */
+/** Formats an event as one line of JSON, for `--json`. `now` is in Unix ms. */
 export function eventJson(event: SyncEvent, now: number): string {
   const at = new Date(now).toISOString()
   if (event.kind === 'pass') {
-    // Only the number of findings, because each of them was an event of its own.
+    // Only the number of findings is included, because each finding was already emitted as its own event.
     const { kind, looked, findings } = event.result
     return JSON.stringify({ at, event: 'pass', kind, looked, findings: findings?.length, durationMs: event.durationMs })
   }

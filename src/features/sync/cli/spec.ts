@@ -6,7 +6,7 @@ export const SYNC_COMMAND = defineCommand({
   name: 'sync',
   summary: "Copy changes made in Airflow's UI, CLI or API to Vault",
   description:
-    "Follows the tables connection and variable of Airflow's database: what is saved there becomes a new version in Vault, where Airflow reads it. What changed on both sides is a conflict, and is reported unless a rule decides. Runs until it is stopped; killed and started again, or started twice, it loses nothing and writes nothing twice.",
+    "Watches the connection and variable tables in Airflow's database and writes each change to Vault as a new version, which Airflow then reads. An entry that changed in both Airflow and Vault is reported as a conflict, unless --on-conflict picks a winner. Runs until stopped. It is safe to kill and restart, or to run twice: no change is lost or written twice.",
   options: SYNC_OPTIONS,
   examples: [
     'plenum sync --airflow-home ~/airflow',

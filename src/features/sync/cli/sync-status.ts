@@ -1,4 +1,6 @@
-/** `plenum sync --status`: asks the running sync for its state and shows it. Needs no hub, Vault or database. */
+/**
+ * `plenum sync --status`: fetches and shows the status of a running sync. Does not need a hub, Vault or the database.
+ */
 import { askSync } from '../fetch-status.ts'
 import { CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -6,16 +8,16 @@ import { urlOf } from '../../../terminal/status-listener.ts'
 import { healthText } from './output.ts'
 import type { SyncFlags } from './options.ts'
 
-/** Returns status 1 if sync is failing or has objects that somebody has to look at. */
+/** Returns exit status 1 if sync is failing or if any entries need attention. */
 export async function syncStatus({ listen }: SyncFlags, screen: Screen): Promise<number> {
   if (listen === 'none') {
-    throw wrongCall('--status needs a place to ask at', 'give the --listen HOST:PORT of the sync that runs')
+    throw wrongCall('--status cannot be used with --listen none', 'pass the --listen HOST:PORT of the running sync')
   }
   const url = urlOf(listen)
   const health = await askSync(url)
   if (health === undefined) {
-    throw new CommandError('sync-not-running', `no plenum sync answers at ${url}`, {
-      hint: '`plenum sync` starts it; for one that listens elsewhere give --listen HOST:PORT',
+    throw new CommandError('sync-not-running', `no running plenum sync found at ${url}`, {
+      hint: 'start it with `plenum sync`, or pass --listen HOST:PORT if it listens on another address',
     })
   }
   screen.print(healthText(health))

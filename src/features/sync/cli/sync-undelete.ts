@@ -1,4 +1,4 @@
-/** `plenum sync --undelete`: restores in Vault what sync deleted there. */
+/** `plenum sync --undelete`: restores entries that sync deleted from Vault. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { type FoundDeleted, passName, undeleteSynced } from '../undelete.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
@@ -24,7 +24,7 @@ export async function undelete(options: SyncFlags, screen: Screen): Promise<numb
   )
   const objects = chosen.flat()
   if (isDone)
-    screen.say(`restored ${plural(objects.length, 'object')}, which stay in Vault also without a row in Airflow`)
+    screen.say(`restored ${plural(objects.length, 'entry', 'entries')} (kept in Vault even without a row in Airflow)`)
   screen.document({
     isDone,
     objects: objects.map(({ address, version, at }) => ({ address, version, deletedAt: new Date(at).toISOString() })),
@@ -38,14 +38,14 @@ async function confirmUndelete({ passes, chosen }: FoundDeleted, options: SyncFl
   for (const { address, version } of objects) screen.print(deletedLine(address, version, screen.paint))
   for (const pass of passes.filter((one) => !chosen.includes(one))) {
     screen.say(
-      `not included: ${plural(pass.length, 'object')} that sync deleted at ${passName(pass)} (--undelete ${passName(pass)})`,
+      `not included: ${plural(pass.length, 'entry', 'entries')} that sync deleted at ${passName(pass)} (--undelete ${passName(pass)})`,
     )
   }
   if (objects.length === 0) {
-    screen.say('there is nothing that sync deleted')
+    screen.say('no entries deleted by sync were found')
     return false
   }
-  const what = `restore ${plural(objects.length, 'object')} that sync deleted at ${chosen.map(passName).join(', ')}`
+  const what = `restore ${plural(objects.length, 'entry', 'entries')} that sync deleted at ${chosen.map(passName).join(', ')}`
   if (options.dryRun !== true && (await confirmOrFail(what, options, screen))) return true
   screen.say(options.dryRun === true ? `would ${what}` : 'nothing was changed')
   return false

@@ -1,6 +1,6 @@
 /**
- * `plenum sync`: keeps Vault up to date with Airflow's database until it is stopped. `--once` makes a single pass,
- * `--dry-run` only shows what one would do. `--status` and `--undelete` are in files of their own.
+ * `plenum sync`: keeps Vault up to date with Airflow's database until it is stopped. `--once` runs a single pass, and
+ * `--dry-run` only shows what a pass would do. `--status` and `--undelete` are implemented in separate files.
  */
 import { NOTIFY_SQL } from '../../../airflow/db/index.ts'
 import { describeFailure, wrongCall } from '../../../base/findings/failure.ts'
@@ -25,29 +25,28 @@ export async function sync(options: SyncFlags, screen: Screen): Promise<number> 
   if (options.status === true) return (await import('./sync-status.ts')).syncStatus(options, screen)
   if (options.undelete !== undefined) return (await import('./sync-undelete.ts')).undelete(options, screen)
   try {
-    if (options.since !== undefined) throw wrongCall('--since goes with --undelete')
+    if (options.since !== undefined) throw wrongCall('--since requires --undelete')
     const hub = openHub(options, screen, 'unchecked')
     if (options.schedule !== undefined) {
       const port = options.listen === 'none' ? undefined : options.listen.port
       return await writeService(hub, { ...(await describeSyncService(options, screen.argv)), port }, options, screen)
     }
     return await interruptible(async (signal) => {
-      const teller = new Teller(screen)
+      const reporter = new Teller(screen)
       const call: SyncCall = {
         options,
-        onOutcome: (address, outcome) => teller.outcome(address, outcome),
-        onEvent: (event) => teller.tell(event),
+        onOutcome: (address, outcome) => reporter.outcome(address, outcome),
+        onEvent: (event) => reporter.tell(event),
         observer: screen,
         signal,
       }
       return options.once === true || options.dryRun === true
         ? onePass(hub, call, options, screen)
-        : follow(hub, call, options, teller, screen)
+        : follow(hub, call, options, reporter, screen)
     })
   } catch (error) {
     if (!screen.json) throw error
-    // The error is one line of JSON like all other events: a program that reads line by line could not read a document
-    // of several lines.
+    // Print the error as a single line of JSON like every other event, because consumers parse the output line by line.
     const { problems, status } = describeFailure(error)
     for (const { code, message, hint } of problems) screen.fail(message, hint, code)
     const errors = problems.map((problem) => ({ ...problem, hint: problem.hint && screen.calls(problem.hint) }))
@@ -68,7 +67,7 @@ async function follow(
   hub: OpenHub,
   call: SyncCall,
   { interval, fullEvery, listen }: SyncFlags,
-  teller: Teller,
+  reporter: Teller,
   screen: Screen,
 ): Promise<number> {
   keepHeapSmall()
@@ -78,15 +77,17 @@ async function follow(
     fullEveryMs: fullEvery,
     async onStart({ from, to, outcomes }) {
       const status = new SyncStatus(Date.now, interval, outcomes)
-      teller.also((event) => status.note(event))
+      reporter.subscribe((event) => status.note(event))
       const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
       screen.say(`plenum sync: ${hub.hub.name}: ${from} -> ${to}, every ${seconds(interval)}`)
       if (listener !== undefined) screen.say(`  ${listener.url}/healthz and /metrics`)
       let isFirst = true
-      teller.also((event) => {
+      reporter.subscribe((event) => {
         if (event.kind !== 'pass' || !isFirst) return
         isFirst = false
-        screen.say(`  ${countText(outcomes())} (${seconds(event.durationMs)}); following; Ctrl-C stops it`)
+        screen.say(
+          `  ${countText(outcomes())} (${seconds(event.durationMs)}); watching for changes, press Ctrl-C to stop`,
+        )
       })
       return async () => listener?.close()
     },
@@ -95,31 +96,35 @@ async function follow(
   return 0
 }
 
-/** Reports the events of sync: each piece of news once, to the terminal or as JSON, and to all listeners. */
+/**
+ * Reports sync events as text or JSON and forwards them to listeners. Repeated outcomes and findings are reported only
+ * once.
+ */
 class Teller {
   readonly #screen: Screen
-  readonly #news = new ReportFilter()
+  readonly #filter = new ReportFilter()
   readonly #listeners: ((event: SyncEvent) => void)[] = []
-  /** The hint for the current trouble, which is shown once for as long as the trouble lasts. */
+  /** The hint for the current outage. It is shown only once per outage. */
   #hint: string | undefined
 
   constructor(screen: Screen) {
     this.#screen = screen
   }
 
-  also(listener: (event: SyncEvent) => void): void {
+  subscribe(listener: (event: SyncEvent) => void): void {
     this.#listeners.push(listener)
   }
 
   outcome(address: string, outcome: Outcome): void {
-    if (this.#news.isNews(address, outcome)) this.tell({ kind: 'object', address, outcome })
+    if (this.#filter.isNews(address, outcome)) this.tell({ kind: 'object', address, outcome })
   }
 
   tell(event: SyncEvent): void {
     for (const listener of this.#listeners) listener(event)
     if (event.kind === 'pass') {
-      for (const finding of this.#news.newFindings(event.result.findings ?? [])) this.tell({ kind: 'finding', finding })
-      // Passes that found no changes are not reported. There are thousands a day.
+      for (const finding of this.#filter.newFindings(event.result.findings ?? []))
+        this.tell({ kind: 'finding', finding })
+      // Passes that found no changes are not reported, because there are thousands of them a day.
       if (event.result.kind === 'changes' && event.result.looked === 0) return
     }
     if (this.#screen.json) this.#screen.io.stdout.write(`${printableJson(eventJson(event, Date.now()))}\n`)
@@ -131,8 +136,7 @@ class Teller {
     switch (event.kind) {
       case 'object': {
         const { outcome, address } = event
-        // If only sync's own record of an object was updated, people need not know, unless a rule has decided a
-        // conflict.
+        // An update to sync's own record is not worth showing, unless it resolved a conflict.
         if (outcome.kind === 'recorded' && outcome.conflict === undefined) return
         screen.print(objectLine(address, outcome, screen.paint))
         if (outcome.kind === 'conflict') screen.say(`      ${CONFLICT_HINT}`)
@@ -150,7 +154,7 @@ class Teller {
         const isNew = trouble.hint !== this.#hint
         this.#hint = trouble.hint
         screen.fail(
-          `${trouble.text}; trying again in ${seconds(retryInMs)}`,
+          `${trouble.text}; retrying in ${seconds(retryInMs)}`,
           isNew ? trouble.hint : undefined,
           trouble.code,
         )
@@ -158,7 +162,7 @@ class Teller {
       }
       case 'recovered':
         this.#hint = undefined
-        screen.say(`back after ${seconds(event.afterMs)}`)
+        screen.say(`recovered after ${seconds(event.afterMs)}`)
         return
       case 'pass':
         return

@@ -1,29 +1,31 @@
 /**
- * Decides whether a mass of deletions is meant. Pure.
+ * Detects bulk deletions that may be unintentional. Pure.
  *
- * A database that was reset, restored from an older backup, or is another one looks as if somebody had deleted
- * everything. It differs from people who delete rows by how much is gone at once, and how little stays as it was.
+ * If the database is reset, restored from an older backup or swapped for another, it looks as if all its rows were
+ * deleted. This is told apart from manual deletion by how many rows disappear at once and how few remain unchanged.
  *
- * Invariant: a pass deletes a mass of objects only when the user has confirmed exactly this set of deletions. Until
- * then it writes nothing at all, because what the same database says about other objects may be just as wrong.
+ * Invariant: a pass applies a bulk deletion only after the user has confirmed that exact set of deletions. Until then
+ * it writes nothing at all, because the database's other rows may be wrong too.
  */
 import { createHash } from 'node:crypto'
 import type { Step } from './follow.ts'
 
 /**
- * This many objects may be deleted at once without a question, if enough others stay: people delete as many by hand.
+ * The number of entries that can be deleted at once without confirmation, provided that enough others remain. Users
+ * plausibly delete this many by hand.
  */
 export const FEW = 5
 
 /**
- * Whether so many deletions need a confirmation: more than a few, or several that are more than three quarters of all.
- * `inStep`: how many rows are as Vault has them, which shows that this is still the same database.
+ * Returns whether the deletions need confirmation: there are more than `FEW`, or at least two that make up over three
+ * quarters of all entries. `inStep` is the number of rows that match Vault, which is evidence that the database is
+ * still the same one.
  */
 export function isMass(gone: number, inStep: number): boolean {
   return gone > FEW || (gone > 1 && gone > 3 * inStep)
 }
 
-/** The user's answer about one set of deletions. It applies to no other set. */
+/** The user's decision about one specific set of deletions (`--delete-gone` or `--keep-gone`). */
 export interface GoneAnswer {
   readonly set: string
   readonly meant: 'delete' | 'keep'
@@ -31,10 +33,15 @@ export interface GoneAnswer {
 
 export type Judgement =
   | { readonly kind: 'go'; readonly steps: readonly Step[] }
-  /** `gone`: the deletions that were stopped. `followed`: the number of objects that sync follows, including these. */
+  /**
+   * The pass must stop. `gone` lists the blocked deletions, and `followed` is the number of synced entries, including
+   * the deleted ones.
+   */
   | { readonly kind: 'stop'; readonly gone: readonly Step[]; readonly followed: number; readonly set: string }
 
-/** Decides whether the steps of a pass may be taken. `untouched`: how many rows in step this pass does not look at. */
+/**
+ * Decides whether a pass may execute its steps. `untouched` is the number of in-sync rows that the pass did not check.
+ */
 export function judge(steps: readonly Step[], untouched: number, answer: GoneAnswer | undefined): Judgement {
   const gone = steps.filter(({ decision }) => decision.kind === 'delete')
   const inStep = untouched + steps.filter(isInSync).length
@@ -49,7 +56,10 @@ function isInSync({ subject, decision: { kind } }: Step): boolean {
   return subject.row.kind === 'present' && (kind === 'nothing' || kind === 'record' || kind === 'describe')
 }
 
-/** Whether an earlier stop already held the object. It stays held when other rows come back, as that is no answer. */
+/**
+ * Returns whether an earlier pass already blocked this entry's deletion. The deletion stays blocked even if other rows
+ * reappear, because only the user can confirm it.
+ */
 export function isHeld({ subject: { object } }: Step): boolean {
   return object.kind === 'present' && object.record.held === object.version
 }
@@ -59,7 +69,7 @@ function kept({ subject, decision }: Step): Step {
 }
 
 /**
- * The name of a set of deletions. It does not depend on their order, and changes when one of the objects has a new
+ * Returns an ID for a set of deletions. The ID is independent of their order and changes if any entry gets a new
  * version.
  */
 function setOf(gone: readonly Step[]): string {
@@ -69,12 +79,12 @@ function setOf(gone: readonly Step[]): string {
   return createHash('sha256').update(texts.sort().join('\n')).digest('hex').slice(0, 8)
 }
 
-/** A mass of rows is gone, and the user has not said what is meant. */
+/** Thrown when many rows have disappeared and the user has not yet confirmed or rejected the deletion. */
 export class RowsGoneError extends Error {
   override readonly name = 'RowsGoneError'
   readonly code = 'sync-rows-gone'
   readonly hint: string
-  /** The name of the set of deletions, which an answer has to give. */
+  /** The ID of the set of deletions, which the user passes to `--delete-gone` or `--keep-gone`. */
   readonly set: string
 
   constructor(
@@ -82,13 +92,15 @@ export class RowsGoneError extends Error {
     { gone, followed, set }: Extract<Judgement, { kind: 'stop' }>,
     answer: GoneAnswer | undefined,
   ) {
-    super(`${database}: the rows of ${gone.length} of ${followed} objects are gone; nothing was written to Vault`)
+    super(
+      `${database}: the rows of ${gone.length} of ${followed} synced entries are missing; nothing was written to Vault`,
+    )
     this.set = set
     this.hint = [
-      ...(answer === undefined ? [] : [`${answer.set} is not the set of rows that are gone now`]),
-      'was the database reset or restored, or is it another one? once the rows are back, sync goes on by itself',
-      `else the same call with \`--once --keep-gone ${set}\` keeps these ${gone.length} in Vault and follows the rest,`,
-      `and with \`--once --delete-gone ${set}\` it deletes them there too`,
+      ...(answer === undefined ? [] : [`${answer.set} does not match the current set of missing rows`]),
+      'check whether the database was reset, restored or replaced; sync resumes automatically once the rows are back',
+      `otherwise, rerun with \`--once --keep-gone ${set}\` to keep these ${gone.length} in Vault and sync the rest,`,
+      `or with \`--once --delete-gone ${set}\` to delete them from Vault too`,
     ].join('\n')
   }
 }

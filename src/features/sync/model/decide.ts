@@ -1,12 +1,12 @@
 /**
- * Decides what sync does about one object (a connection or a variable), given its row in Airflow's database, the object
- * in Vault, and sync's record of both from when they were last in step. Pure.
+ * Decides what sync does with one entry (a connection or a variable), given its row in Airflow's database, its state in
+ * Vault, and sync's record of when the two were last in sync. Pure.
  *
- * The record is the common ancestor of a three-way comparison. A side that differs from it has changed. When both have
- * changed, to different values, that is a conflict, and only the declared rule (`--on-conflict`) decides.
+ * The record is the common ancestor in a three-way comparison: Airflow or Vault has changed if it differs from the
+ * record. If both changed to different values, there is a conflict, which only the `--on-conflict` rule can resolve.
  *
- * Invariant: a version in Vault is overwritten or deleted only when it is known that sync (or an import) wrote it, or
- * when the rule is `airflow-wins`. Where that is not known, the version is read first (`look`), or left alone.
+ * Invariant: a version in Vault is overwritten or deleted only if sync (or an import) is known to have written it, or
+ * if the rule is `airflow-wins`. Otherwise, the version is read first (`look`) or left alone.
  */
 import { HUB, isMarked, isMarkedFor, SOURCE, writtenVersion } from '../../../hub/index.ts'
 import { type Digest, GONE } from './record.ts'
@@ -15,18 +15,18 @@ import type { VaultObject } from './vault-object.ts'
 export const CONFLICT_RULES = ['report', 'airflow-wins', 'vault-wins'] as const
 export type ConflictRule = (typeof CONFLICT_RULES)[number]
 
-/** What Airflow's database says of an object. */
+/** The state of an entry's row in Airflow's database. */
 export type RowState =
   | {
       readonly kind: 'present'
       readonly digest: Digest
-      /** Description and team: custom_metadata. */
+      /** The row's description and team, which are stored in Vault's custom_metadata. */
       readonly metadata: Readonly<Record<string, string>>
     }
   | { readonly kind: 'absent' }
   /**
-   * There is a row, but sync ignores it: `--finish` emptied it, it cannot be read, it was not selected, or its id
-   * collides with that of another row.
+   * The row exists but sync ignores it, because `--finish` emptied it, it is unreadable, it was not selected, or its ID
+   * collides with another row's.
    */
   | { readonly kind: 'unusable' }
 
@@ -37,52 +37,55 @@ export interface Situation {
   readonly isDeclaredElsewhere: boolean
   readonly hub: string
   readonly rule: ConflictRule
-  /** Digests of the versions in Vault that were read for this decision; undefined for one that cannot be read. */
+  /** Digests of the Vault versions read so far for this decision. The digest of an unreadable version is undefined. */
   readonly looked: ReadonlyMap<number, Digest | undefined>
 }
 
-/** Why an object is left as it is though the two sides differ. */
+/** The reason why an entry is left unchanged even though Airflow and Vault differ. */
 export type LeftWhy =
-  /** It changed in Vault alone, or is kept there on purpose though its row is gone. */
+  /** The entry changed only in Vault, or was deliberately kept in Vault after its row was deleted. */
   | 'vault-ahead'
-  /** Deleted in Vault alone. */
+  /** The entry was deleted only in Vault. */
   | 'deleted-in-vault'
-  /** Deleted in Airflow; Vault had it before sync, and keeps it. */
+  /** The entry was deleted in Airflow, but is kept because it existed in Vault before sync. */
   | 'kept'
-  /** plenum.yaml says where its value comes from. */
+  /** plenum.yaml declares a different source for the entry's value. */
   | 'declared'
-  /** It belongs to another hub. */
+  /** The entry belongs to another hub. */
   | 'other-hub'
 
 export type ConflictWhat =
-  /** Both sides have a new value. */
+  /** The value changed in both Airflow and Vault. */
   | 'both-changed'
-  /** It was on both sides before sync began, with different values. */
+  /** Airflow and Vault already had different values before the first sync. */
   | 'never-in-step'
   /** Changed in Airflow, deleted in Vault. */
   | 'deleted-in-vault'
   /** Changed in Vault, deleted in Airflow. */
   | 'deleted-in-airflow'
-  /** The row has a secret that was revoked, or replaced in Vault. */
+  /** The row contains a secret that was revoked or replaced in Vault. */
   | 'goes-back'
 
 export type Decision =
-  /** The value of this version has to be read first, into `looked`. Then `decide` is called again. */
+  /** The caller must read this version, add its digest to `looked`, and call `decide` again. */
   | { readonly kind: 'look'; readonly version: number }
   | { readonly kind: 'nothing' }
   | { readonly kind: 'create' }
   | { readonly kind: 'write'; readonly over: number; readonly conflict: ConflictWhat | undefined }
   | { readonly kind: 'delete'; readonly version: number; readonly conflict: ConflictWhat | undefined }
-  /** Only the record is written: both sides are in step already, or `vault-wins` leaves them as they are. */
+  /** Only sync's record is updated, because Airflow and Vault already match or `vault-wins` leaves both unchanged. */
   | {
       readonly kind: 'record'
       readonly digest: Digest
       readonly version: number
       readonly conflict: ConflictWhat | undefined
     }
-  /** The object stays although its row is gone, because the user said so (`bulk-deletion.ts`). From then on Vault is ahead. */
+  /**
+   * The user chose to keep the entry although its row was deleted (`bulk-deletion.ts`). It counts as `vault-ahead` from
+   * then on.
+   */
   | { readonly kind: 'keep'; readonly version: number }
-  /** Only description or team differ, and are written. */
+  /** Only the description or team differs, so only the metadata is updated. */
   | { readonly kind: 'describe' }
   | { readonly kind: 'leave'; readonly why: LeftWhy }
   | { readonly kind: 'conflict'; readonly what: ConflictWhat }
@@ -104,7 +107,7 @@ export function decide(situation: Situation): Decision {
   return row.kind === 'present' ? withRow(row, object, situation) : withoutRow(object, situation)
 }
 
-/** What both sides were when they were last in step. */
+/** The common ancestor: the entry's state when Airflow and Vault were last in sync. */
 type Base =
   | { readonly kind: 'known'; readonly digest: Digest; readonly version: number; readonly isSettled: boolean }
   | { readonly kind: 'none' }
@@ -119,7 +122,8 @@ function withRow(row: PresentRow, object: Present, situation: Situation): Decisi
   const inStep = { kind: 'record', digest: row.digest, version: object.version, conflict: undefined } as const
   if (!isVaultChanged) {
     if (base.digest === GONE) {
-      // The object was kept without its row, and the row is back, most likely as it was.
+      // The entry was kept in Vault after its row was deleted. The row has now reappeared, probably with the same
+      // value.
       const kept = lookedAt(object.version, situation)
       if (kept.kind === 'look') return kept
       if (kept.digest === row.digest) return inStep
@@ -144,7 +148,7 @@ function overDeleted(
   base: Exclude<Base, { kind: 'look' }>,
   { rule }: Situation,
 ): Decision {
-  // Sync deleted it because the row had gone, and the row is back.
+  // True if sync deleted the entry because its row was deleted, and the row has now reappeared.
   const isOurDeletion = base.kind === 'known' && base.digest === GONE && base.version === object.version
   if (isOurDeletion) return { kind: 'write', over: object.version, conflict: undefined }
   if (base.kind === 'known' && base.digest === row.digest) return { kind: 'leave', why: 'deleted-in-vault' }
@@ -156,7 +160,7 @@ function overDeleted(
 
 function withoutRow(object: Present, situation: Situation): Decision {
   const { record, version, isDeleted, custom } = object
-  // Sync never followed it: Airflow's database simply does not have this connection.
+  // The entry was never synced, so a missing row does not mean that it was deleted in Airflow.
   if (record.synced === undefined && record.claims.length === 0) return NOTHING
   const gone = { kind: 'record', digest: GONE, version, conflict: undefined } as const
   const isSettled = record.synced?.digest === GONE && record.synced.version === version
@@ -164,7 +168,7 @@ function withoutRow(object: Present, situation: Situation): Decision {
   if (custom[SOURCE] !== 'sync') return { kind: 'leave', why: 'kept' }
   const base = baseOf(object, situation)
   if (base.kind === 'look') return base
-  // It is on record that the row is gone, and Vault has the object all the same: somebody brought it back, or keeps it.
+  // The row's deletion is already recorded but the entry exists in Vault, so a user restored it or chose to keep it.
   if (base.kind === 'known' && base.digest === GONE) return { kind: 'leave', why: 'vault-ahead' }
   if (base.kind === 'known' && base.version === version) return { kind: 'delete', version, conflict: undefined }
   return byRule('deleted-in-airflow', situation.rule, {
@@ -177,7 +181,7 @@ function baseOf(object: Present, situation: Situation): Base {
   const { record, version, isDeleted, custom } = object
   const { synced, claims } = record
   const mine = claims.filter((claim) => claim.version === version)
-  // Whether the deletion was settled makes no difference for a deleted version.
+  // For a deleted version, it does not matter whether sync finished recording the deletion.
   if (isDeleted && mine.some(({ digest }) => digest === GONE)) {
     return { kind: 'known', digest: GONE, version, isSettled: false }
   }
@@ -194,7 +198,7 @@ function baseOf(object: Present, situation: Situation): Base {
   return importedBase(custom, situation)
 }
 
-/** The version that an import (or an apply) wrote last counts as what both sides had at that time. */
+/** Uses the version last written by an import (or an apply) as the common ancestor of Airflow and Vault. */
 function importedBase(custom: Present['custom'], situation: Situation): Base {
   const written = custom[HUB] === situation.hub ? writtenVersion(custom) : undefined
   if (written === undefined) return { kind: 'none' }
@@ -212,16 +216,19 @@ function lookedAt(version: number, { looked }: Situation): Looked {
   return looked.has(version) ? { kind: 'digest', digest: looked.get(version) } : { kind: 'look', version }
 }
 
-/** Whether Vault has the row's description and team. Also true without marks of Plenum: such an object gets neither. */
+/**
+ * Returns whether the description and team in Vault match the row. Always true for an entry without Plenum's marks,
+ * because sync does not write those keys to such an entry.
+ */
 function describes({ metadata }: PresentRow, { custom }: Present): boolean {
   if (!isMarked(custom)) return true
   return DESCRIBING.every((key) => custom[key] === metadata[key])
 }
 
-/** Keys of custom_metadata that come from the row. */
+/** The custom_metadata keys that are copied from the row. */
 export const DESCRIBING = ['description', 'team'] as const
 
-/** For a write that would take a secret back. */
+/** Applies the conflict rule to a write that would reinstate a revoked or replaced secret. */
 export function asConflict(over: number, digest: Digest, rule: ConflictRule): Exclude<Decision, { kind: 'look' }> {
   if (rule === 'report') return { kind: 'conflict', what: 'goes-back' }
   const conflict = 'goes-back'

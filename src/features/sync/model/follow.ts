@@ -1,10 +1,10 @@
 /**
- * Brings one object into step: decides what to do (`decide.ts`), reads from Vault the values that the decision needs,
- * and carries it out.
+ * Syncs one entry: decides what to do (`decide.ts`), reading any Vault values that the decision needs, and executes the
+ * decision.
  *
- * Invariant: whatever may be left half done is recorded before it begins. The requests come in this order: the claim
- * (which row is about to become which version), the data, and the record that both sides are in step. If the process is
- * killed in between, the next pass understands from the claim what it finds.
+ * Invariant: every operation that could be interrupted halfway is recorded before it starts. Sync first writes a claim
+ * (which row is about to become which version), then the data, and then the record that Airflow and Vault are in sync.
+ * If the process is killed in between, the next pass uses the claim to recover.
  */
 import { recordsPatch } from '../../../core/store/index.ts'
 import type { JsonObject } from '../../../airflow/index.ts'
@@ -15,29 +15,29 @@ import type { Outcome } from './outcome.ts'
 import { claimChanges, type Digest, digestOf, GONE, type MetadataChanges, RELEASED, settledChanges } from './record.ts'
 import type { SyncVault, VaultObject } from './vault-object.ts'
 
-/** One object, with what both sides and plenum.yaml say about it. */
+/** One entry, with its state in Airflow, Vault and plenum.yaml. */
 export interface Subject {
-  /** `connection:warehouse`. */
+  /** The entry's address, such as `connection:warehouse`. */
   readonly address: string
-  /** Below the mount. */
+  /** The entry's Vault path, relative to the mount. */
   readonly path: string
   readonly row: AirflowRow
-  /** Read before the row was. */
+  /** The entry's state in Vault, which is read before the row. */
   readonly object: VaultObject
   readonly isDeclaredElsewhere: boolean
 }
 
-/** Like `RowState`, with the value. */
+/** Like `RowState`, but includes the row's value. */
 export type AirflowRow =
   | (Extract<RowState, { kind: 'present' }> & {
       readonly data: Sensitive<JsonObject>
-      /** The project that the object goes to when Vault does not have it yet. */
+      /** The project to assign the entry to if it does not exist in Vault yet. */
       readonly project: string
       readonly owner: string | undefined
     })
   | Exclude<RowState, { kind: 'present' }>
 
-/** An object and the decision about it, after every value that was needed has been read. */
+/** An entry and the final decision about it, made after all required values were read. */
 export interface Step {
   readonly subject: Subject
   readonly decision: Exclude<Decision, { kind: 'look' }>
@@ -48,7 +48,10 @@ export interface Following {
   readonly hub: string
   readonly rule: ConflictRule
   readonly key: FingerprintKey
-  /** Why the secrets of a row go back, if they do. Default: none does. */
+  /**
+   * Returns the reasons why writing the row would reinstate earlier secrets, if it would. If omitted, this is not
+   * checked.
+   */
   readonly readReturns?: (write: RowWrite) => Promise<readonly ('replaced' | 'revoked' | 'set')[]>
 }
 
@@ -58,7 +61,7 @@ export interface RowWrite extends Pick<Subject, 'address' | 'path'> {
   readonly row: Extract<AirflowRow, { kind: 'present' }>
 }
 
-/** Decides about one object, after looking at everything that `decide` wants to see. @throws {VaultError} */
+/** Decides what to do with one entry, reading each Vault version that `decide` requests. @throws {VaultError} */
 export async function decideAbout(subject: Subject, following: Following): Promise<Step['decision']> {
   const { address, path, row, object, isDeclaredElsewhere } = subject
   const { vault, hub, rule, key } = following
@@ -74,8 +77,10 @@ export async function decideAbout(subject: Subject, following: Following): Promi
 }
 
 /**
- * Whoever types an earlier password into Airflow means it. But after `vault-wins` the row still has the password that was
- * replaced in Vault, and saving any other field would bring it back. A revoked value is never meant.
+ * Returns whether writing the row would unintentionally reinstate an earlier secret. A user who enters an earlier
+ * password in Airflow normally does so on purpose. After `vault-wins`, however, the row still has the password that was
+ * replaced in Vault, and saving any other field would reinstate it. Reinstating a revoked value always counts as
+ * unintentional.
  */
 async function goesBack(
   { address, path, object }: Subject,
@@ -93,7 +98,7 @@ async function goesBack(
   return reasons.some((reason) => reason === 'revoked' || hadDiverged)
 }
 
-/** Carries out a decision. @throws {VaultError}. What was written before the error stays. */
+/** Executes a decision. Writes made before an error are not rolled back. @throws {VaultError} */
 export async function executeDecision(
   decision: Step['decision'],
   { path, row, object }: Subject,
@@ -167,7 +172,8 @@ export async function executeDecision(
 const RACED: Outcome = { kind: 'raced' }
 
 /**
- * The metadata changes that bring description and team up to date. None for an object that is not marked as this hub's.
+ * Returns the metadata changes that update the description and team. Returns no changes if the entry is not marked as
+ * belonging to this hub.
  */
 function describing(metadata: Readonly<Record<string, string>>, custom: CustomMetadata, hub: string): MetadataChanges {
   if (!isMarkedFor(custom, hub)) return {}
@@ -175,7 +181,7 @@ function describing(metadata: Readonly<Record<string, string>>, custom: CustomMe
   return Object.fromEntries(different.map((key): [string, string | null] => [key, metadata[key] ?? null]))
 }
 
-/** Marks the version as Plenum's, so that `plenum plan` does not take it for somebody else's. */
+/** Marks the version as written by Plenum, so that `plenum plan` does not report it as drift. */
 function written(version: number, custom: CustomMetadata, hub: string): MetadataChanges {
   return isMarkedFor(custom, hub) ? { [WRITTEN_VERSION]: String(version) } : {}
 }

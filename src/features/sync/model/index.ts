@@ -1,21 +1,20 @@
 /**
- * `plenum sync`: brings changes from Airflow's database to Vault, continuously. What people save in the Airflow UI, CLI
- * and REST API becomes the version that Airflow reads.
+ * `plenum sync`: continuously copies changes from Airflow's database to Vault, so that a value saved in the Airflow UI,
+ * CLI or REST API becomes the version that Airflow reads.
  *
- *   tables    reads Airflow's tables; mostly only whether they changed
- *   decide    decides about one object, given its row, Vault, and the record of when both were last in step. Pure
- *   follow    carries the decision out: claim, data, record
- *   ownership keeps a row from reaching another team
- *   gone      decides whether a mass of deletions is meant. Pure
- *   pass      one pass over all objects that changed, or over all
- *   run       pass after pass; waits while the database or Vault is unreachable
- *   undelete  finds what sync deleted, and brings it back
+ * - `tables` reads Airflow's tables, usually only to check whether they changed.
+ * - `decide` compares one entry's row, its state in Vault and the record of the last sync. Pure.
+ * - `follow` executes the decision by writing the claim, the data and the record.
+ * - `ownership` prevents a row from being written to another team's folder.
+ * - `bulk-deletion` detects bulk deletions that need confirmation. Pure.
+ * - `pass` runs one pass over the changed entries or over all entries.
+ * - `run` repeats passes, and waits while the database or Vault is unreachable.
+ * - `undelete` finds and restores entries that sync deleted.
  *
- * Invariants: all state is in Vault with the object (`record.ts`), so that a crash, a second instance or a new machine
- * neither loses nor repeats anything. A version that somebody else wrote is overwritten only if the declared rule says
- * so.
+ * Invariants: all state is stored in Vault with the entry (`record.ts`), so a crash, a second instance or a new machine
+ * never loses or repeats a change. A version written outside sync is overwritten only if the conflict rule allows it.
  *
- * Sync does not write plenum.yaml, makes no policy, and touches no project's secrets.
+ * Sync never writes plenum.yaml, creates policies or touches service secrets.
  */
 export { Alarm } from './wait.ts'
 export { writeBack, type WriteBackContext } from './write-back.ts'

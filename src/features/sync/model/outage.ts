@@ -1,6 +1,6 @@
 /**
- * The troubles that sync waits for: the database or Vault is unreachable, or a mass of rows is gone. Nothing is lost
- * meanwhile, because sync finds out what to do by comparing both sides, not by following events.
+ * The failures that sync waits out: the database or Vault is unreachable, or many rows have disappeared. No change is
+ * lost in the meantime, because sync compares the current state of Airflow and Vault instead of consuming events.
  */
 import { AirflowDatabaseError } from '../../../airflow/db/index.ts'
 import { VaultError, type VaultErrorCode } from '../../../vault/index.ts'
@@ -13,14 +13,14 @@ export interface Outage {
   readonly hint: string | undefined
 }
 
-/** Refusals that concern one object. All others concern the whole Vault. */
+/** Vault errors that affect a single entry. Any other error is treated as a Vault outage. */
 const OF_ONE_OBJECT: ReadonlySet<VaultErrorCode> = new Set(['vault-denied', 'vault-bad-request', 'vault-too-large'])
 
 export function isOutage({ code }: VaultError): boolean {
   return !OF_ONE_OBJECT.has(code)
 }
 
-/** The trouble that an error stands for. Undefined for what waiting does not mend: a bug, an interruption. */
+/** Converts an error to an outage. Returns undefined if waiting would not help, as with a bug or an interruption. */
 export function outageOf(error: unknown): Outage | undefined {
   if (error instanceof VaultError) return { side: 'vault', code: error.code, text: error.message, hint: undefined }
   if (error instanceof AirflowDatabaseError || error instanceof RowsGoneError) {
@@ -33,8 +33,8 @@ export function outageOf(error: unknown): Outage | undefined {
 const MAX_MS = 60_000
 
 /**
- * How long to wait after so many failures, in ms. The time doubles with each, and the wait is between half and all of
- * it, so that instances that failed together do not come back together. `random` is in [0, 1).
+ * Returns the retry delay in ms. The upper bound doubles with each failure, and the delay is a random 50 to 100% of
+ * that bound, so that instances that failed together do not retry together. `random` is in [0, 1).
  */
 export function backoff(failures: number, intervalMs: number, random: number): number {
   const longest = Math.min(MAX_MS, Math.max(intervalMs, 250) * 2 ** Math.min(failures, 16))

@@ -1,26 +1,33 @@
 /**
- * Keeps a row from reaching another team than its own, where teams are apart.
+ * Prevents a row from being written to the wrong team's folder when teams are isolated (`teams: apart`).
  *
- * A team can create any id in its folder, with any metadata, and declare any free id in its file. It cannot compute a
- * digest, so a digest that matches a stored value is the one proof that sync has put the row there.
+ * A team can create any ID with any metadata in its own folder, and can declare any unused ID in its file. It cannot
+ * compute sync's digests, so a digest that matches a stored value is the only evidence that sync wrote the row to that
+ * path.
  */
 import { isCopy } from '../../../hub/index.ts'
 import type { Following, Subject } from './follow.ts'
 import { type Digest, digestOf, GONE } from './record.ts'
 
-/** What is known about the owner of a row, apart from the entry that it would be written to. */
+/** Evidence about which team owns a row, other than the target entry itself. */
 export interface Ownership {
   readonly isDeclared: boolean
-  /** Whether the rules of the command name the entry's project, name another, or say nothing that counts. */
+  /**
+   * Whether the command's project rules assign the row to the entry's project (`agree`), assign it to another project
+   * (`disagree`), or do not apply (`silent`).
+   */
   readonly rules: 'agree' | 'disagree' | 'silent'
-  /** The paths of the same id in the folders of other teams. */
+  /** The paths that the same ID would have in other teams' folders. */
   readonly rivals: readonly string[]
 }
 
 type Stored = Pick<Subject, 'address' | 'path' | 'object'>
 type Reading = Pick<Following, 'vault' | 'key'>
 
-/** Whether a version at this path is one that sync wrote, or found equal to the row. @throws {VaultError} */
+/**
+ * Returns whether sync wrote a version at this path, or found a version that was equal to the row.
+ * @throws {VaultError}
+ */
 export async function wasSynced(stored: Stored, reading: Reading): Promise<boolean> {
   if (stored.object.kind === 'absent') return false
   const { synced, claims } = stored.object.record
@@ -29,7 +36,10 @@ export async function wasSynced(stored: Stored, reading: Reading): Promise<boole
   return false
 }
 
-/** Why the row may belong to another team. Undefined if sync may follow it. @throws {VaultError} */
+/**
+ * Returns an error message if the row may belong to another team, or undefined if it is safe to sync.
+ * @throws {VaultError}
+ */
 export async function ownershipDoubt(
   subject: Subject,
   { isDeclared, rules, rivals }: Ownership,
@@ -39,17 +49,17 @@ export async function ownershipDoubt(
   if (row.kind !== 'present' || (rivals.length === 0 && rules !== 'disagree')) return undefined
   const isSynced = await wasSynced(subject, reading)
   if (isSynced && isDeclared) return undefined
-  // A team that has the row's value already learns nothing from it.
+  // If the team already has the row's value, syncing the row reveals nothing new to that team.
   const isKnown =
     isSynced || (object.kind === 'present' && (await digestAt(subject, object.version, reading)) === row.digest)
   for (const rival of rivals) {
     const other = await reading.vault.look(rival)
     if (other.kind === 'absent' || other.version === 0 || other.isDeleted || isCopy(other.custom)) continue
     if ((!isKnown && rules !== 'agree') || (await wasSynced({ address, path: rival, object: other }, reading)))
-      return `not written to ${path}, because another team has ${rival}: declare it in its own project only, and delete the wrong entry`
+      return `not written to ${path} because another team has the same ID at ${rival}: declare the entry only in the project that owns it, and delete the wrong one`
   }
   return rules === 'disagree' && !isKnown
-    ? `not written to ${path}, because the rules do not assign the row to that team: if it is theirs, say so with --project ID=PROJECT`
+    ? `not written to ${path} because the project rules do not assign the row to that team: if the team owns it, pass --project ID=PROJECT`
     : undefined
 }
 

@@ -1,16 +1,18 @@
 /**
- * One pass of sync: brings to Vault what changed since the last pass, or compares everything again.
+ * Runs one pass of sync. There are two kinds:
  *
- *   changes   reads the tables and compares their digest with that of the last pass; mostly there is nothing more to do
- *   full      compares every object of both sides: at the start, and now and then to find what changed in Vault
+ * - `changes` compares the digest of the tables with that of the last pass and syncs only what changed, which is
+ *   usually nothing.
+ * - `full` compares every entry in Airflow and Vault. It runs at startup, and periodically to find changes made in
+ *   Vault.
  *
- * All decisions are made before anything is written, because only all of them together show whether people deleted rows
- * or the source vanished (`bulk-deletion.ts`).
+ * All decisions are made before anything is written, because only the complete set shows whether users deleted rows or
+ * the database itself was lost (`bulk-deletion.ts`).
  *
- * Invariant: sync reads an object in Vault before it reads the row that it writes there, and each write names the
- * version that it follows. So a row that is older than a version cannot overwrite it, however many instances run.
+ * Invariant: sync reads an entry from Vault before it reads the corresponding row, and every write uses check-and-set.
+ * A stale row therefore cannot overwrite a newer version, no matter how many instances are running.
  *
- * What a process remembers between passes only saves work: a new process comes to the same results.
+ * State kept in memory between passes is only a cache. A new process reaches the same results.
  */
 import { type Bound, mapBounded } from '../../../base/concurrency/index.ts'
 import type { Finding } from '../../../sources/read/found.ts'
@@ -25,36 +27,39 @@ import { isOutage } from './outage.ts'
 import type { VaultObject } from './vault-object.ts'
 
 export interface SyncSides {
-  /** The name of Airflow's database for people. */
+  /** The display name of Airflow's database. */
   readonly database: string
-  /** A digest of both tables as they lie there. It changes when anything in them does. @throws {ImportError} */
+  /** Returns a digest of the raw contents of both tables, which changes whenever any row does. @throws {ImportError} */
   readTablesDigest(signal: AbortSignal): Promise<string>
-  /** Digests of the rows as they lie there. @throws {ImportError} */
+  /** Returns a digest of each raw row. @throws {ImportError} */
   readRowDigests(signal: AbortSignal): Promise<RowDigests>
   /** @throws {ImportError} */
   readContent(signal: AbortSignal): Promise<AirflowContent>
-  /** Addresses of all that Vault has in the hub's two folders. @throws {VaultError} */
+  /** Lists the addresses of all entries in the hub's connection and variable folders in Vault. @throws {VaultError} */
   listVault(signal: AbortSignal): Promise<readonly string[]>
-  /** The path below the mount. Undefined for an address that cannot be a path. */
+  /** Returns an entry's path relative to the mount, or undefined if the address has no valid path. */
   pathOf(address: string): string | undefined
-  /** Makes the object's copies for teams equal to it, and returns those that somebody else wrote. Default: it has none. */
+  /**
+   * Updates the teams' copies of an entry, and returns the paths of copies that were changed outside Plenum. If
+   * omitted, entries have no copies.
+   */
   readonly refreshCopies?: ((address: string) => Promise<readonly string[]>) | undefined
   /** Whether plenum.yaml names a source for the value, other than Airflow. */
   isDeclaredElsewhere(address: string): boolean
-  /** Undefined unless teams are apart. */
+  /** Returns the evidence about which team owns a row, or undefined unless the hub has `teams: apart`. */
   readonly ownershipOf?: ((address: string) => Ownership | undefined) | undefined
-  /** `--both-ways`: brings a change in Vault back. In a dry run it only says so. */
+  /** For `--both-ways`: copies a change from Vault to Airflow's row. A dry run only returns the outcome. */
   readonly carryBack?: ((subject: Subject, version: number, content: AirflowContent) => Promise<Outcome>) | undefined
 }
 
 export interface PassOptions {
   readonly following: Following
   readonly sides: SyncSides
-  /** Whether to decide and tell, but write nothing. */
+  /** If true, outcomes are reported but nothing is written. */
   readonly isDryRun: boolean
-  /** What somebody said about rows that are gone. */
+  /** The user's decision about a bulk deletion, from `--delete-gone` or `--keep-gone`. */
   readonly answer?: GoneAnswer | undefined
-  /** Objects under way at once. */
+  /** The maximum number of entries to process concurrently. */
   readonly concurrency: Bound
   readonly onOutcome: (address: string, outcome: Outcome) => void
   readonly signal: AbortSignal
@@ -62,38 +67,41 @@ export interface PassOptions {
 
 export interface PassResult {
   readonly kind: 'changes' | 'full'
-  /** Objects that were looked at. */
+  /** The number of entries that were checked. */
   readonly looked: number
-  /** What cannot be read or brought over. Undefined: the pass did not look for it. */
+  /** Problems with rows that cannot be read or synced. Undefined if the pass did not check for them. */
   readonly findings: readonly Finding[] | undefined
 }
 
 export class Passes {
   readonly #options: PassOptions
-  /** The last outcome of each object, with the digest of its row at that time; '' when there was no row. */
+  /** The last outcome of each entry, with its row's digest at that time ('' if there was no row). */
   readonly #seen = new Map<string, { readonly row: string; readonly outcome: Outcome }>()
   /**
-   * The digest of the tables when nothing was left to do. While the tables still have it, a pass need not look further.
+   * The digest of the tables when there was last nothing left to do. A pass can stop early while the digest is
+   * unchanged.
    */
-  #quiet: string | undefined
+  #idleDigest: string | undefined
 
   constructor(options: PassOptions) {
     this.#options = options
   }
 
-  /** The outcomes of all objects that were ever looked at. */
+  /** Returns the latest outcome of every entry checked so far. */
   outcomes(): Iterable<readonly [string, Outcome]> {
     return [...this.#seen].map(([address, { outcome }]) => [address, outcome] as const)
   }
 
   /**
-   * @throws {VaultError} for an outage, {ImportError} when the database cannot be read; what was done stands.
-   * @throws {RowsGoneError} when nothing was done, because too much would have been deleted.
+   * Compares every entry in Airflow and Vault, and syncs the differences.
+   * @throws {VaultError} for an outage, or {ImportError} if the database cannot be read. Earlier writes are not rolled
+   * back.
+   * @throws {RowsGoneError} if the pass would delete too many entries, in which case nothing is synced.
    */
   async full(): Promise<PassResult> {
     const { sides, signal } = this.#options
-    // The next pass must look at what this one leaves undone, even if no row changes.
-    this.#quiet = undefined
+    // Clear the cached digest so that the next pass picks up any unfinished work, even if no row changes.
+    this.#idleDigest = undefined
     const listed = await sides.listVault(signal)
     const looked = await this.#look(listed)
     const content = await sides.readContent(signal)
@@ -103,34 +111,34 @@ export class Passes {
   }
 
   /**
-   * Brings over what changed since the last pass. `withTroubles`: also looks at what is in conflict or was refused,
-   * though its row is as it was.
-   * @throws as `full`
+   * Syncs what changed since the last pass. If `withTroubles` is true, also rechecks conflicting and failed entries
+   * whose rows have not changed.
+   * @throws the same errors as `full`
    */
   async changes(withTroubles: boolean): Promise<PassResult> {
     const { sides, signal } = this.#options
     const whole = await sides.readTablesDigest(signal)
-    if (whole === this.#quiet && !(withTroubles && this.#hasTroubles())) return NOTHING_NEW
-    this.#quiet = undefined
+    if (whole === this.#idleDigest && !(withTroubles && this.#hasProblems())) return NOTHING_NEW
+    this.#idleDigest = undefined
     const digests = await sides.readRowDigests(signal)
-    const suspects = this.#suspects(digests.rows, withTroubles)
-    if (suspects.length === 0) {
-      this.#quiet = digests.whole
+    const candidates = this.#candidates(digests.rows, withTroubles)
+    if (candidates.length === 0) {
+      this.#idleDigest = digests.whole
       return NOTHING_NEW
     }
-    const looked = await this.#look(suspects)
+    const looked = await this.#look(candidates)
     const content = await sides.readContent(signal)
-    await this.#follow(suspects, looked, content)
-    if (this.#release(suspects, content)) return this.changes(withTroubles)
-    return { kind: 'changes', looked: suspects.length, findings: content.findings }
+    await this.#follow(candidates, looked, content)
+    if (this.#release(candidates, content)) return this.changes(withTroubles)
+    return { kind: 'changes', looked: candidates.length, findings: content.findings }
   }
 
   /**
-   * Forgets rows that were unusable and have become usable without a change of their own, because the row that they
-   * collided with is gone. The next look treats them as new. Returns whether there are any.
+   * Drops the cached outcome of rows that have become usable without changing, because the row that they collided with
+   * was deleted. The next check treats them as new. Returns whether there were any such rows.
    */
-  #release(suspects: readonly string[], { rows }: AirflowContent): boolean {
-    const followed = new Set(suspects)
+  #release(candidates: readonly string[], { rows }: AirflowContent): boolean {
+    const followed = new Set(candidates)
     const released = [...this.#seen].filter(
       ([address, { row, outcome }]) =>
         row !== '' && outcome.kind === 'nothing' && !followed.has(address) && rows.get(address)?.kind === 'present',
@@ -139,11 +147,11 @@ export class Passes {
     return released.length > 0
   }
 
-  #hasTroubles(): boolean {
+  #hasProblems(): boolean {
     return [...this.#seen.values()].some(({ outcome }) => isUpstreamFailure(outcome))
   }
 
-  #suspects(digests: RowDigests['rows'], withTroubles: boolean): string[] {
+  #candidates(digests: RowDigests['rows'], withTroubles: boolean): string[] {
     const changed = [...digests].filter(([address, digest]) => this.#seen.get(address)?.row !== digest)
     const rest = [...this.#seen].filter(([address, { row, outcome }]) => {
       if ((row === '') !== !digests.has(address)) return true
@@ -194,7 +202,7 @@ export class Passes {
       const path = sides.pathOf(address)
       if (refused.has(address)) return undefined
       const digest = content.digests.get(address) ?? ''
-      // The selection says what is wrong with such an id.
+      // An invalid ID is already reported when entries are selected.
       if (path === undefined) {
         this.#remember(address, digest, { kind: 'nothing' })
         return undefined
@@ -217,29 +225,29 @@ export class Passes {
     return steps.filter((step) => step !== undefined)
   }
 
-  /** A string says why the row may belong to another team. */
+  /** Returns the step for an entry, or an error message if the row may belong to another team. */
   async #stepFor(subject: Subject): Promise<Step | string> {
     const { following, sides } = this.#options
     const decision = await decideAbout(subject, following)
     const ownership = sides.ownershipOf?.(subject.address)
     if (ownership === undefined || decision.kind === 'nothing' || subject.isDeclaredElsewhere)
       return { subject, decision }
-    // Forged records would otherwise look like a mass deletion, which stops sync for every team.
+    // Without this check, one team could forge sync records to fake a bulk deletion, which stops sync for every team.
     if (decision.kind === 'delete' && !(await wasSynced(subject, following)))
       return { subject, decision: { kind: 'leave', why: 'kept' } }
     return (await ownershipDoubt(subject, ownership, following)) ?? { subject, decision }
   }
 
-  /** The steps that may be taken. @throws {RowsGoneError} */
+  /** Returns the steps to execute, unless they include an unconfirmed bulk deletion. @throws {RowsGoneError} */
   async #guarded(steps: readonly Step[], content: AirflowContent): Promise<readonly Step[]> {
     const { sides, answer } = this.#options
-    const judgement = judge(steps, this.#countUntouched(steps, content), answer)
-    if (judgement.kind === 'go') return judgement.steps
-    await this.#hold(judgement.gone)
-    throw new RowsGoneError(sides.database, judgement, answer)
+    const check = judge(steps, this.#countUntouched(steps, content), answer)
+    if (check.kind === 'go') return check.steps
+    await this.#hold(check.gone)
+    throw new RowsGoneError(sides.database, check, answer)
   }
 
-  /** Counts the rows that are as an earlier pass left them, and that this pass does not look at. */
+  /** Counts the rows that an earlier pass synced, that are unchanged since, and that this pass does not check. */
   #countUntouched(steps: readonly Step[], { digests }: AirflowContent): number {
     const touched = new Set(steps.map(({ subject }) => subject.address))
     return [...this.#seen].filter(
@@ -247,7 +255,7 @@ export class Passes {
     ).length
   }
 
-  /** Records the stop in Vault too, so that the next instance knows of it. */
+  /** Marks the blocked deletions as held, in Vault too so that other instances also block them. */
   async #hold(gone: readonly Step[]): Promise<void> {
     const { following, concurrency, isDryRun, onOutcome } = this.#options
     await mapBounded(gone, concurrency, async (step) => {
@@ -274,13 +282,14 @@ export class Passes {
       }
       if (isDryRun) return foreseen(step)
       const outcome = await executeDecision(decision, subject, following)
-      // This follows every outcome, because a sync that was killed may have written the original alone.
+      // Copies are refreshed after every outcome, because a killed sync may have updated the original but not its
+      // copies.
       const left = subject.isDeclaredElsewhere ? [] : ((await sides.refreshCopies?.(subject.address)) ?? [])
       if (left.length === 0) return outcome
       return {
         kind: 'failed',
         code: 'sync-copy-changed',
-        text: `somebody else has written ${left.join(', ')}: \`plenum plan\` shows it`,
+        text: `${left.join(', ')} changed outside Plenum: run \`plenum plan\` for details`,
       }
     } catch (error) {
       return this.#failed(subject.address, digest, error)
@@ -288,8 +297,8 @@ export class Passes {
   }
 
   /**
-   * Turns a refusal that concerns one object into the outcome of that object. Throws every other error, which ends the
-   * pass.
+   * Converts a Vault error that affects a single entry into a `failed` outcome. Rethrows any other error, which aborts
+   * the pass.
    */
   #failed(address: string, digest: string, error: unknown): Outcome {
     if (!(error instanceof VaultError) || isOutage(error)) throw error
@@ -307,13 +316,13 @@ export class Passes {
 const NOTHING_NEW: PassResult = { kind: 'changes', looked: 0, findings: undefined }
 
 interface Looked {
-  /** The objects by address. One that is missing was not there when the folder was listed. */
+  /** The entries in Vault, by address. An entry is missing if it did not exist when the folder was listed. */
   readonly objects: ReadonlyMap<string, VaultObject>
-  /** Objects that Vault did not let sync look at. */
+  /** The addresses of entries whose metadata Vault refused to return. */
   readonly refused: ReadonlySet<string>
 }
 
-/** The outcome that a step would have, for a dry run. */
+/** Returns the outcome that a step would have, for a dry run. */
 function foreseen({ decision, subject: { row, object } }: Step): Outcome {
   const newest = object.kind === 'present' ? object.version : 0
   switch (decision.kind) {

@@ -1,17 +1,17 @@
 /**
- * What sync remembers of an object, in the custom_metadata of the object:
+ * The state that sync stores for an entry, in the entry's custom_metadata:
  *
- *   sync-digest, sync-version         the row that was last synced, and the version that it became
- *   sync-claim-<version>-<digest…>    the row that is about to become that version; written before the version is
- *   sync-held                         the version whose row is gone together with many others: not deleted until the
- *                                     user answers
+ * - `sync-digest`, `sync-version`: the digest of the last synced row, and the version that it became.
+ * - `sync-claim-<version>-<digest…>`: the row that is about to become that version. Written before the version itself.
+ * - `sync-held`: the version whose row was part of a bulk deletion. It is not deleted until the user confirms.
  *
- * A digest is keyed and made for one object, so that metadata does not show which objects have the same value. The
- * digest `gone` stands for no row; the version beside it was deleted for that reason.
+ * Digests are keyed and specific to one entry, so the metadata does not reveal which entries have the same value. The
+ * special digest `gone` means that the row was deleted, and that the associated version was deleted as a result.
  *
- * Invariant: sync claims every version before it writes it, so that it can recognise the version even if it was killed
- * in between. A claim alone proves nothing, because somebody else may have written that version; its value has to match
- * the claim. Claims of one version do not overwrite each other, so two instances at once lose none.
+ * Invariant: sync claims every version before writing it, so it can recognise the version even if it is killed in
+ * between. A claim alone is not enough, because another client may have written that version, so the value must also
+ * match the claim. Claims for the same version use different keys, so concurrent instances never overwrite each other's
+ * claims.
  */
 import { type CustomMetadata, SYNC_CLAIM, SYNC_HELD, SYNC_VERSION } from '../../../hub/index.ts'
 import {
@@ -29,7 +29,7 @@ export const GONE = 'gone'
 export interface SyncRecord {
   readonly synced: { readonly digest: Digest; readonly version: number } | undefined
   readonly claims: readonly Claim[]
-  /** A version that is not deleted although its row is gone, until the user answers or the row is back (`bulk-deletion.ts`). */
+  /** A version whose deletion is on hold until the user confirms it or the row reappears (`bulk-deletion.ts`). */
   readonly held?: number | undefined
 }
 
@@ -41,12 +41,12 @@ export interface Claim {
 export type MetadataChanges = Readonly<Record<string, string | null>>
 
 const DIGEST = 'sync-digest'
-/** Enough of a digest to tell claims of one version apart. */
+/** The number of digest characters in a claim's key, which is enough to distinguish claims for the same version. */
 const CLAIM_DIGITS = 16
-/** How many claims of versions that were never written are kept. */
+/** The maximum number of claims to keep for versions that were never written. */
 const MAX_PENDING = 16
 
-/** The digest of the data that is, or would be, at this address (`connection:warehouse`). */
+/** Returns the keyed digest of an entry's data, bound to its address (such as `connection:warehouse`). */
 export function digestOf(address: string, data: Sensitive<Json>, key: FingerprintKey): Fingerprint {
   return fingerprint(
     data.map((clear) => [address, clear]),
@@ -75,10 +75,10 @@ function parseDigest(text: string | undefined): Digest | undefined {
 }
 
 /**
- * The metadata changes to make before `version` is written or deleted. They remove claims of versions that are no
- * longer the newest. Once there are many claims of versions that were never written, they remove those too: Vault may
- * refuse writes often, and takes 64 keys at most. If such a version is written late after all, sync takes it for
- * somebody else's, and reports it.
+ * Returns the metadata changes that claim `version` before it is written or deleted. They also remove claims for
+ * superseded versions. Claims for versions that were never written are removed once there are too many, because failed
+ * writes can pile up and Vault allows at most 64 keys. If one of those writes succeeds late, sync reports the version
+ * as an outside change.
  */
 export function claimChanges(present: CustomMetadata, current: number, { version, digest }: Claim): MetadataChanges {
   const claims = Object.keys(present).flatMap((name) => {
@@ -94,7 +94,7 @@ export function claimChanges(present: CustomMetadata, current: number, { version
   }
 }
 
-/** The metadata changes to make once it is known that `version` holds the row with this digest. */
+/** Returns the metadata changes that record that `version` contains the row with this digest. */
 export function settledChanges({ version, digest }: Claim): MetadataChanges {
   return { [DIGEST]: digest, [SYNC_VERSION]: String(version) }
 }

@@ -1,29 +1,29 @@
 /**
- * Decides which results of `plenum sync` are reported, so that its output does not repeat the same trouble in every
- * pass. Each change is reported, and each trouble when it begins or becomes another one.
+ * Decides which results of `plenum sync` are reported, so that the same problem is not repeated in every pass. Every
+ * change is reported, but a problem is reported only when it first appears or changes.
  */
 import type { Finding } from '../../../sources/read/found.ts'
 import { isChange, type Outcome } from './outcome.ts'
 
 export class ReportFilter {
-  /** The trouble that was last reported of each object, as text. */
-  readonly #standing = new Map<string, string>()
+  /** The last reported problem of each entry, as JSON. */
+  readonly #lastReported = new Map<string, string>()
   #findings: ReadonlySet<string> = new Set()
 
-  /** Whether to report this outcome of an object. */
+  /** Returns whether this outcome should be reported. */
   isNews(address: string, outcome: Outcome): boolean {
     const isQuiet = outcome.kind === 'in-step' || outcome.kind === 'nothing' || outcome.kind === 'raced'
     if (isQuiet || isChange(outcome)) {
-      this.#standing.delete(address)
+      this.#lastReported.delete(address)
       return !isQuiet
     }
     const text = JSON.stringify(outcome)
-    if (this.#standing.get(address) === text) return false
-    this.#standing.set(address, text)
+    if (this.#lastReported.get(address) === text) return false
+    this.#lastReported.set(address, text)
     return true
   }
 
-  /** The findings that were not there the last time. */
+  /** Returns the findings that were not present in the previous call. */
   newFindings(findings: readonly Finding[]): readonly Finding[] {
     const before = this.#findings
     this.#findings = new Set(findings.map(nameOf))

@@ -1,8 +1,8 @@
 /**
- * The loop of `plenum sync`: runs pass after pass until it is stopped. While the database or Vault is unreachable, it
- * tries again after longer and longer waits. When both are back, a full pass finds what happened meanwhile.
+ * The main loop of `plenum sync`: runs passes until it is stopped. While the database or Vault is unreachable, it
+ * retries with exponential backoff. After recovery, a full pass picks up any missed changes.
  *
- * Invariant: the loop only waits for a trouble that may pass by itself. A mistake in the call, or a bug, ends it.
+ * Invariant: the loop retries only failures that may be temporary. A usage error or a bug stops it.
  */
 import type { Finding } from '../../../sources/read/found.ts'
 import type { Outcome } from './outcome.ts'
@@ -10,14 +10,14 @@ import type { PassResult } from './pass.ts'
 import { backoff, type Outage, outageOf } from './outage.ts'
 
 export type SyncEvent =
-  /** News of an object: what was done, or what somebody has to look at. Not repeated while it stays so. */
+  /** An entry was changed or needs attention. The event is not repeated while the outcome stays the same. */
   | { readonly kind: 'object'; readonly address: string; readonly outcome: Outcome }
   | { readonly kind: 'finding'; readonly finding: Finding }
   | { readonly kind: 'pass'; readonly result: PassResult; readonly durationMs: number }
   | { readonly kind: 'trouble'; readonly trouble: Outage; readonly retryInMs: number }
   | { readonly kind: 'recovered'; readonly afterMs: number }
 
-/** What the loop needs of `Passes`. */
+/** The part of `Passes` that the loop uses. */
 export interface RunnablePasses {
   full(): Promise<PassResult>
   changes(withTroubles: boolean): Promise<PassResult>
@@ -27,22 +27,22 @@ export interface RunOptions {
   readonly passes: RunnablePasses
   /** Time between two passes, in ms. */
   readonly intervalMs: number
-  /** Time between two looks at everything, in ms. What changed in Vault alone is seen only then. */
+  /** Time between full passes, in ms. Changes made only in Vault are detected only by a full pass. */
   readonly fullEveryMs: number
-  /** Waits for so long, or until the database says that something changed. Never rejects. */
+  /** Waits for `ms`, or until the database reports a change. Never rejects. */
   readonly wait: (ms: number) => Promise<void>
-  /** Milliseconds, only growing. */
+  /** A monotonic clock, in ms. */
   readonly now: () => number
-  /** Gives a number in [0, 1). */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number
   readonly onEvent: (event: SyncEvent) => void
   readonly signal: AbortSignal
 }
 
-/** Time between two looks at what is in conflict or was refused, in ms: somebody may have settled it. */
+/** How often to recheck conflicting and failed entries, in ms, in case a user has fixed them. */
 const TROUBLES_EVERY_MS = 15_000
 
-/** Resolves when `signal` aborts. @throws every error that waiting does not mend. */
+/** Runs passes until `signal` aborts. @throws any error that retrying cannot fix. */
 export async function runSync(options: RunOptions): Promise<void> {
   const { passes, intervalMs, fullEveryMs, wait, now, random, onEvent, signal } = options
   let fullAt: number | undefined
@@ -68,7 +68,7 @@ export async function runSync(options: RunOptions): Promise<void> {
       if (failures === 0) failedAt = began
       const retryInMs = backoff(failures, intervalMs, random())
       failures += 1
-      // Nobody knows what happened in Vault meanwhile, so the next pass is a full one.
+      // Vault may have changed during the outage, so the next pass must be a full one.
       fullAt = undefined
       onEvent({ kind: 'trouble', trouble, retryInMs })
       await wait(retryInMs)

@@ -1,6 +1,6 @@
 /**
- * The state of a running sync, as a health answer and as Prometheus metrics: what was done, what waits for somebody,
- * the last success and the present trouble. It holds no names of objects and no values.
+ * The state of a running sync, as a health response and as Prometheus metrics: changes made, entries that need
+ * attention, the last success and the current outage. Contains no entry names or values.
  */
 import { metricText as metric, type Series } from '../../../base/text/exposition.ts'
 import { type Outcome, OUTCOME_KINDS, type OutcomeKind, isChange } from './outcome.ts'
@@ -8,23 +8,20 @@ import type { SyncEvent } from './run.ts'
 import type { Outage } from './outage.ts'
 
 export interface Health {
-  /**
-   * `starting` until the first pass has succeeded; `failing` while something is unreachable, or the last success is too
-   * old.
-   */
+  /** `starting` until the first pass succeeds. `failing` during an outage, or if the last success is too old. */
   readonly status: 'starting' | 'ok' | 'failing'
-  /** Seconds since the start of the last complete pass; null before it. */
+  /** Seconds since the last completed pass started. Null until a pass has completed. */
   readonly lagSeconds: number | null
   readonly lastSuccess: string | null
   readonly conflicts: number
-  /** Rows and objects that somebody has to look at. */
+  /** The number of rows and entries that need attention. */
   readonly problems: number
   readonly trouble: Outage | null
 }
 
 export class SyncStatus {
   readonly #now: () => number
-  /** The age at which the last success is too old, in ms. */
+  /** How old the last success may be before the status becomes `failing`, in ms. */
   readonly #tooOldMs: number
   readonly #outcomes: () => Iterable<readonly [string, Outcome]>
   readonly #done = new Map<OutcomeKind, number>()
@@ -35,7 +32,7 @@ export class SyncStatus {
   #findings = 0
   #trouble: Outage | undefined
 
-  /** `now`: Unix ms. `outcomes`: the last outcome of every object. */
+  /** `now` returns the time in Unix ms. `outcomes` returns the latest outcome of every entry. */
   constructor(now: () => number, intervalMs: number, outcomes: () => Iterable<readonly [string, Outcome]>) {
     this.#now = now
     this.#tooOldMs = Math.max(3 * intervalMs, 60_000)
@@ -81,34 +78,51 @@ export class SyncStatus {
     }
   }
 
-  /** Prometheus text exposition format 0.0.4. */
+  /** Returns the metrics in the Prometheus text exposition format 0.0.4. */
   metrics(): string {
     const { lagSeconds, status } = this.health()
     const counts = this.#counts()
     const success = this.#lastSuccess
     return [
-      metric('plenum_sync_up', 'gauge', '1 while both sides are reachable', [[{}, status === 'failing' ? 0 : 1]]),
-      metric('plenum_sync_last_success_timestamp_seconds', 'gauge', 'start of the last complete pass', [
+      metric('plenum_sync_up', 'gauge', "1 if both Airflow's database and Vault are reachable", [
+        [{}, status === 'failing' ? 0 : 1],
+      ]),
+      metric('plenum_sync_last_success_timestamp_seconds', 'gauge', 'start time of the last completed pass', [
         [{}, success === undefined ? 0 : success / 1000],
       ]),
-      metric('plenum_sync_lag_seconds', 'gauge', 'age of the last complete pass', [[{}, lagSeconds ?? Number.NaN]]),
+      metric('plenum_sync_lag_seconds', 'gauge', 'seconds since the last completed pass started', [
+        [{}, lagSeconds ?? Number.NaN],
+      ]),
       metric('plenum_sync_last_pass_seconds', 'gauge', 'duration of the last pass', [[{}, this.#lastPassMs / 1000]]),
       metric(
         'plenum_sync_objects',
         'gauge',
-        'objects by their last outcome',
+        'number of entries, by latest outcome',
         OUTCOME_KINDS.map((kind) => [{ outcome: kind }, counts[kind]]),
       ),
-      metric('plenum_sync_conflicts', 'gauge', 'objects that differ on both sides and wait for a decision', [
-        [{}, counts.conflict],
-      ]),
+      metric(
+        'plenum_sync_conflicts',
+        'gauge',
+        'number of entries with an unresolved conflict between Airflow and Vault',
+        [[{}, counts.conflict]],
+      ),
       metric('plenum_sync_findings', 'gauge', 'rows that cannot be read or synced', [[{}, this.#findings]]),
-      metric('plenum_sync_passes_total', 'counter', 'complete passes', [
+      metric('plenum_sync_passes_total', 'counter', 'number of completed passes', [
         [{ kind: 'changes' }, this.#passes.changes],
         [{ kind: 'full' }, this.#passes.full],
       ]),
-      metric('plenum_sync_changes_total', 'counter', 'what was written', labelled('kind', this.#done)),
-      metric('plenum_sync_errors_total', 'counter', 'failures by their code', labelled('code', this.#errors)),
+      metric(
+        'plenum_sync_changes_total',
+        'counter',
+        'number of changes written, by kind',
+        labelled('kind', this.#done),
+      ),
+      metric(
+        'plenum_sync_errors_total',
+        'counter',
+        'number of failures, by error code',
+        labelled('code', this.#errors),
+      ),
     ].join('')
   }
 

@@ -1,29 +1,29 @@
 /**
- * The key with which sync makes its digests: 32 random bytes, which Vault keeps as a secret of sync's own. All
- * instances use the same key; otherwise none could compare its digests with those that another recorded.
+ * The key for sync's digests: 32 random bytes, stored as a dedicated secret in Vault. All instances share the key so
+ * that they can compare each other's digests.
  */
 import { type FingerprintKey, sensitive } from '../../../base/sensitive/index.ts'
 import { readSecret, type VaultClient, VaultError, writeSecret } from '../../../vault/index.ts'
 
-/** The secret at the key's path is not a key of sync, or was deleted. */
+/** Thrown if the secret at the key's path is not a valid sync key, or was deleted. */
 export class SyncKeyError extends Error {
   override readonly name = 'SyncKeyError'
   readonly code = 'sync-key'
   readonly hint =
-    'restore its first version with `vault kv undelete` or `vault kv rollback`; or delete it for good: then everything is compared again'
+    "restore the secret's first version with `vault kv undelete` or `vault kv rollback`, or delete it permanently so that sync creates a new key and compares everything again"
 }
 
 export interface SyncKeyPlace {
   readonly client: VaultClient
   readonly mount: string
-  /** Below the mount. */
+  /** The key's path, relative to the mount. */
   readonly path: string
   readonly randomBytes: (size: number) => Buffer
   readonly signal?: AbortSignal
 }
 
 /**
- * Reads the key, and makes it when there is none; a dry run then gets undefined.
+ * Reads the key, creating it if it does not exist. In a dry run, returns undefined instead of creating it.
  * @throws {VaultError | SyncKeyError}
  */
 export async function syncKey(place: SyncKeyPlace, isDryRun: boolean): Promise<FingerprintKey | undefined> {
@@ -36,12 +36,13 @@ export async function syncKey(place: SyncKeyPlace, isDryRun: boolean): Promise<F
     await writeSecret(client, mount, path, made, 0, signal)
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
-    // Another instance may have made the key first. Then this write would be an update, which sync's role may not make.
+    // Another instance may have created the key first. That turns this write into an update, which sync's role does not
+    // allow.
     if (error.code === 'vault-denied') denied = error
     else if (error.code !== 'vault-cas-mismatch') throw error
   }
   const key = await readKey(place)
-  if (key === undefined) throw denied ?? new SyncKeyError(`${path} was written and cannot be read`)
+  if (key === undefined) throw denied ?? new SyncKeyError(`wrote the sync key to ${path}, but cannot read it back`)
   return key
 }
 
@@ -50,6 +51,6 @@ async function readKey({ client, mount, path, signal }: SyncKeyPlace): Promise<F
   if (read.kind === 'absent') return undefined
   const key = read.kind === 'found' ? read.data.reveal()['key'] : undefined
   const bytes = typeof key === 'string' ? Buffer.from(key, 'base64') : undefined
-  if (bytes?.length !== 32) throw new SyncKeyError(`${path} has no valid key for sync, or was deleted`)
+  if (bytes?.length !== 32) throw new SyncKeyError(`the sync key at ${path} is invalid or was deleted`)
   return sensitive(bytes)
 }

@@ -1,9 +1,10 @@
 /**
- * Reads Airflow's two tables for sync, in up to three steps: whether anything changed, by one keyed digest of all rows
- * as they are stored (nothing is decrypted or kept); which rows changed, by a digest of each; and what the rows say.
+ * Reads Airflow's connection and variable tables for sync, in up to three steps. A keyed digest of all raw rows shows
+ * whether anything changed, without decrypting or retaining them. A digest of each row shows which rows changed.
+ * Finally, the rows' contents are read.
  *
- * Airflow encrypts a value again on every save and when keys are rotated. Then the digest of the row changes here, but
- * the one in `AirflowRow` does not, because it is made of the decrypted content. So Vault gets no new version.
+ * Airflow re-encrypts a value on every save and on key rotation. That changes the raw row's digest but not the digest
+ * in `AirflowRow`, which is computed from the decrypted content, so no new version is written to Vault.
  */
 import { createHmac } from 'node:crypto'
 import type { AirflowDatabase, RawRow } from '../../../airflow/db/index.ts'
@@ -15,13 +16,13 @@ import type { AirflowRow } from './follow.ts'
 import { digestOf } from './record.ts'
 
 export interface RowDigests {
-  /** The digest of both tables, as `readTablesDigest` makes it. */
+  /** The digest of both tables, equal to the result of `readTablesDigest`. */
   readonly whole: string
   /** The digest of each row, by address. */
   readonly rows: ReadonlyMap<string, string>
 }
 
-/** The digest of both tables. @throws {ImportError} when the database cannot be read. */
+/** Returns a single digest of both tables. @throws {ImportError} if the database cannot be read. */
 export async function readTablesDigest(
   database: AirflowDatabase,
   key: FingerprintKey,
@@ -55,7 +56,7 @@ export async function readRowDigests(
 export interface AirflowContent {
   readonly digests: RowDigests['rows']
   readonly rows: ReadonlyMap<string, AirflowRow>
-  /** The rows as they are stored; empty unless `keepRaw` asks for them. */
+  /** The raw database rows. Empty unless `keepRaw` is set. */
   readonly raw: ReadonlyMap<string, RawRow>
   readonly findings: readonly Finding[]
 }
@@ -63,10 +64,10 @@ export interface AirflowContent {
 export interface ContentOptions {
   readonly reader: RowReader
   readonly key: FingerprintKey
-  /** Decides which objects sync follows, and to which project each goes. */
+  /** Selects the entries to sync and assigns each to a project. */
   readonly select: (reading: Reading) => Selection
   readonly ownerOf: (project: string) => string | undefined
-  /** Whether the result has the rows as they are stored. */
+  /** Whether to include the raw database rows in the result. */
   readonly keepRaw: boolean
 }
 
@@ -84,7 +85,7 @@ export async function readContent(
   await database.readRows((page) => {
     for (const row of page) {
       addDigest(digests, addressOf(row), textOf(row), key)
-      // It counts as unusable until the selection takes it.
+      // Every row starts as unusable, and is replaced below if it is selected.
       rows.set(addressOf(row), UNUSABLE)
       if (keepRaw) raw.set(addressOf(row), row)
       const reading = reader.read(row)
@@ -108,14 +109,14 @@ function addressOf({ table, key }: RawRow): string {
   return `${table}:${key}`
 }
 
-/** Everything of a row that could matter, so that different rows have different texts. */
+/** Serializes all relevant parts of a row, so that different rows produce different strings. */
 function textOf({ table, key, columns, team, unreadable }: RawRow): string {
   return JSON.stringify([table, key, columns, team, unreadable])
 }
 
 function addDigest(digests: Map<string, string>, address: string, text: string, key: FingerprintKey): void {
   const hmac = createHmac('sha256', key.reveal())
-  // When two rows have the same id, its digest changes with either.
+  // Chain the previous digest, so that if two rows have the same ID, a change to either one is detected.
   hmac.update(digests.get(address) ?? '').update(text)
   digests.set(address, hmac.digest('base64'))
 }

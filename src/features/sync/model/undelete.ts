@@ -1,10 +1,10 @@
 /**
- * Finds what sync deleted in Vault, and brings it back. Sync claims each version before it deletes it (`record.ts`),
- * and Vault keeps the deleted version and the time. So nothing else has to be recorded, and what an older Plenum
- * deleted is found as well.
+ * Finds and restores entries that sync deleted from Vault. Sync claims each version before deleting it (`record.ts`),
+ * and Vault retains the deleted version and its deletion time. No extra state is needed, so deletions by earlier
+ * releases are found too.
  *
- * Invariant: before a version is brought back, it is on record that its row is gone. So no later pass takes the missing
- * row for a new deletion.
+ * Invariant: the row's deletion is recorded before the version is restored, so a later pass does not mistake the
+ * missing row for a new deletion.
  */
 import { type Bound, mapBounded } from '../../../base/concurrency/index.ts'
 import { FEW } from './bulk-deletion.ts'
@@ -15,16 +15,16 @@ export interface DeletedObject {
   readonly address: string
   readonly path: string
   readonly version: number
-  /** Unix ms. */
+  /** The deletion time, in Unix ms. */
   readonly at: number
-  /** Whether it is on record that its row is gone. */
+  /** Whether sync has recorded that the entry's row was deleted. */
   readonly isSettled: boolean
 }
 
-/** What was deleted in one go, the first one first. */
+/** The entries deleted by one pass, in order of deletion. */
 export type DeletedTogether = readonly [DeletedObject, ...DeletedObject[]]
 
-/** Deletions of one pass follow each other within moments. In ms. */
+/** Deletions less than this many ms apart are treated as part of the same pass. */
 const BETWEEN_PASSES_MS = 10_000
 
 export interface Looking {
@@ -33,7 +33,7 @@ export interface Looking {
   readonly concurrency: Bound
 }
 
-/** Finds those of these objects whose newest version sync deleted, the earliest deletion first. @throws {VaultError} */
+/** Returns the entries whose latest version was deleted by sync, sorted by deletion time. @throws {VaultError} */
 export async function findDeleted(
   addresses: readonly string[],
   { vault, pathOf, concurrency }: Looking,
@@ -53,7 +53,7 @@ function deletedBySync(address: string, path: string, object: VaultObject): Dele
   return { address, path, version, at, isSettled }
 }
 
-/** Groups deletions by the pass that made them, the earliest first. `deleted` has the same order. */
+/** Groups deletions by the pass that made them, oldest first. `deleted` must be sorted by deletion time. */
 export function inPasses(deleted: readonly DeletedObject[]): readonly DeletedTogether[] {
   const passes: [DeletedObject, ...DeletedObject[]][] = []
   for (const one of deleted) {
@@ -65,15 +65,15 @@ export function inPasses(deleted: readonly DeletedObject[]): readonly DeletedTog
 }
 
 /**
- * The last pass that deleted more than people delete by hand; where there is none, the last that deleted several, or
- * one.
+ * Returns the last pass that deleted more than `FEW` entries. Falls back to the last pass that deleted several, and
+ * then to the last pass.
  */
 export function lastBulkDeletion(passes: readonly DeletedTogether[]): DeletedTogether | undefined {
   return passes.findLast(({ length }) => length > FEW) ?? passes.findLast(({ length }) => length > 1) ?? passes.at(-1)
 }
 
 /**
- * Brings deleted objects back. That needs the right to `undelete`, which sync's role does not have.
+ * Restores a deleted entry. This requires the `undelete` permission, which sync's role does not have.
  * @throws {VaultError}
  */
 export async function bringBack(

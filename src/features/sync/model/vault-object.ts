@@ -1,5 +1,5 @@
 /**
- * An object as Vault has it, and the few requests that sync makes about it. The rest of the folder uses Vault only
+ * An entry's state in Vault, and the Vault requests that sync makes. The rest of this folder accesses Vault only
  * through this interface, so that tests can interrupt sync between any two requests.
  */
 import { changedFields, withDeletionRecord, writeVersion } from '../../../core/store/index.ts'
@@ -22,31 +22,35 @@ export type VaultObject =
   | { readonly kind: 'absent' }
   | {
       readonly kind: 'present'
-      /** The newest; 0 while there is metadata and no data. */
+      /** The latest version number, or 0 if the entry has metadata but no data. */
       readonly version: number
-      /** The newest version is deleted or destroyed. */
+      /** Whether the latest version is deleted or destroyed. */
       readonly isDeleted: boolean
-      /** When the newest version was deleted, in Unix ms. Undefined when it was not, or cannot be brought back. */
+      /** When the latest version was deleted, in Unix ms. Undefined if it is not deleted or cannot be restored. */
       readonly deletedAt?: number | undefined
       readonly custom: CustomMetadata
       readonly record: SyncRecord
     }
 
 export interface SyncVault {
-  /** Reads metadata alone. */
+  /** Reads the entry's metadata, but not its value. */
   look(path: string): Promise<VaultObject>
-  /** Undefined when that version can no longer be read. */
+  /** Reads one version's value. Returns undefined if that version is no longer readable. */
   readValue(path: string, version: number): Promise<SecretData | undefined>
   /**
-   * Makes the metadata of an object that is not there yet. Another instance may make it at the same time; nothing that
-   * it wrote is replaced.
+   * Creates the metadata for a new entry. If another instance creates it concurrently, nothing that it wrote is
+   * overwritten.
    */
   createMetadata(path: string): Promise<void>
-  /** False when the object is gone. */
+  /** Updates the entry's custom metadata. Returns false if the entry no longer exists. */
   patchMetadata(path: string, changes: MetadataChanges): Promise<boolean>
-  /** Returns the change record to store. False when `over` is no longer the newest version. @throws {VaultError} */
+  /**
+   * Writes a new version and returns the change record to store. Returns false if `over` is no longer the latest
+   * version.
+   * @throws {VaultError}
+   */
   write(path: string, data: SecretData, over: number): Promise<CustomMetadata | false>
-  /** Returns the change record to store. */
+  /** Deletes a version and returns the change record to store. */
   deleteVersion(path: string, version: number): Promise<CustomMetadata>
 }
 
@@ -91,7 +95,7 @@ export function vaultOf(
   }
 }
 
-/** Whether the version can be read. Its deletion may be planned for later (`delete_version_after`). */
+/** Returns whether the version is readable. Its deletion time may be in the future (`delete_version_after`). */
 function stands(version: SecretVersion | undefined, now: number): boolean {
   if (version === undefined || version.destroyed) return false
   return version.deletedAt === undefined || version.deletedAt > now

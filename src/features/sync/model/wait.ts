@@ -1,9 +1,9 @@
 /**
- * The wait between two passes of sync. It can be cut short: when the database reports a change, or when sync is
+ * An interruptible wait between two passes of sync. It ends early when the database reports a change or sync is
  * stopped.
  *
- * Invariant: a ring while nobody waits cuts the next wait short, because the pass that is under way may have missed the
- * change.
+ * Invariant: calling `ring` while no wait is in progress makes the next wait return immediately, because the current
+ * pass may have missed the change.
  */
 export class Alarm {
   #rung = false
@@ -14,12 +14,17 @@ export class Alarm {
     this.#wake?.()
   }
 
-  /** Forgets earlier rings. For a caller that is going to look at everything anyway, and need not do so sooner. */
+  /**
+   * Discards earlier `ring` calls. Use this when the next pass will check everything anyway and should not start early.
+   */
   reset(): void {
     this.#rung = false
   }
 
-  /** Resolves after `ms`, when rung, or when aborted. Forgets the ring, as the next pass begins now. Never rejects. */
+  /**
+   * Resolves after `ms`, on `ring`, or when `signal` aborts, and clears any pending ring because the next pass starts
+   * now. Never rejects.
+   */
   wait(ms: number, signal: AbortSignal): Promise<void> {
     if (this.#rung || signal.aborted) {
       this.#rung = false

@@ -1,9 +1,9 @@
 /**
- * `--both-ways`: brings a change that somebody made only in Vault back into Airflow's row. A change that holds a secret
- * is never brought back: secrets are in Vault to be nowhere else.
+ * Implements `--both-ways`: copies a change made only in Vault to Airflow's row. A change that contains a secret is
+ * never copied, because secrets should be stored only in Vault.
  *
- * Invariant: a row is changed only if it is still as it was read, in one transaction. Sync's record is written
- * afterwards. If sync is killed between the two, the next pass finds both sides equal.
+ * Invariant: a row is updated in one transaction, and only if it has not changed since it was read. Sync's record is
+ * written afterwards. If sync is killed in between, the next pass finds that Airflow and Vault match.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { flattenData } from '../../../hub/index.ts'
@@ -21,9 +21,9 @@ export interface WriteBackContext {
   readonly vault: SyncVault
   readonly key: FingerprintKey
   readonly reader: RowReader
-  /** Encrypts as Airflow does; undefined when Airflow has no key and stores clear text. */
+  /** Encrypts a value the way Airflow does. Undefined if Airflow has no Fernet key and stores plaintext. */
   readonly encrypt: ((text: Sensitive<string>) => string) | undefined
-  /** Judges by the name of a field or variable, and by its value. */
+  /** Returns whether a field or variable looks like a secret, based on its name and value. */
   readonly isSecret: (name: string, value: Sensitive<string>) => boolean
   readonly changeRow: (change: RowChange) => Promise<void>
   readonly isDryRun: boolean
@@ -36,19 +36,19 @@ export async function writeBack(
   { address, path, row }: Subject,
   version: number,
   { raw: rows }: Pick<AirflowContent, 'raw'>,
-  carrying: WriteBackContext,
+  context: WriteBackContext,
 ): Promise<Outcome> {
-  const { vault, key, reader, changeRow, isDryRun } = carrying
+  const { vault, key, reader, changeRow, isDryRun } = context
   const raw = rows.get(address)
   if (row.kind !== 'present' || raw === undefined) return LEFT
   const value = await vault.readValue(path, version)
   if (value === undefined) return LEFT
-  const change = backChange(raw, row.data, value, carrying)
+  const change = backChange(raw, row.data, value, context)
   if (change.kind === 'secret') return { kind: 'left', why: 'secret-in-vault' }
   const outcome: Outcome = { kind: 'carried-back', version, fields: change.fields }
   if (isDryRun) return outcome
   const after = reader.read({ ...raw, columns: change.columns })
-  // What Airflow could not read must not come into its database.
+  // Never write a row that Airflow would be unable to read.
   if (after.kind !== 'found') return LEFT
   try {
     await changeRow({ table: raw.table, rowId: raw.rowId, before: raw.columns, after: change.columns })
@@ -65,8 +65,8 @@ type BackChange =
   | { readonly kind: 'secret' }
 
 /**
- * The columns that the row must have to say what Vault says, or `secret` when the change may hold a secret. Pure,
- * except for `encrypt`.
+ * Returns the column values that make the row match Vault, or `secret` if the change may contain a secret. Pure, except
+ * for `encrypt`.
  */
 export function backChange(
   raw: RawRow,
@@ -79,7 +79,7 @@ export function backChange(
   const now = flattenData(kind, after)
   const fields = [...new Set([...old.keys(), ...now.keys()])].filter((name) => !isSame(old.get(name), now.get(name)))
   const holdsSecret = fields.some((name) => {
-    // An extra that is one text, and not an object, may hold any secret.
+    // An `extra` that is a plain string rather than an object could contain any secret.
     if (name === 'password' || name === 'extra') return true
     if (kind === 'connection' && !name.startsWith('extra')) return false
     const label = kind === 'variable' ? raw.key : name.slice(name.lastIndexOf('.') + 1)
@@ -95,7 +95,7 @@ function isSame(a: Sensitive<Json> | undefined, b: Sensitive<Json> | undefined):
 }
 
 function textOf(value: Sensitive<Json>): Sensitive<string> {
-  return value.map((clear) => (typeof clear === 'string' ? clear : JSON.stringify(clear)))
+  return value.map((plain) => (typeof plain === 'string' ? plain : JSON.stringify(plain)))
 }
 
 type Encrypt = WriteBackContext['encrypt']

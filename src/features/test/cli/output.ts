@@ -1,4 +1,4 @@
-/** The results of `plenum test` as text. Pure. */
+/** Formats the results of `plenum test` as text. Pure. */
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import type { Paint } from '../../../core/plan/index.ts'
@@ -37,7 +37,7 @@ export function resultsText({ airflow, results }: TestedConnections, paint: Pain
 function methodText({ method, hook, type, address }: ConnectionTest, version: string | undefined): string | null {
   if (method === 'none') return null
   const names = {
-    airflow: `${hook ?? 'VaultBackend'} of Airflow ${version}`,
+    airflow: `${hook ?? 'VaultBackend'} from Airflow ${version}`,
     builtin: `built-in ${type} test`,
     reachability: 'reachability test',
   }

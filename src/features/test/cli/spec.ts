@@ -4,9 +4,9 @@ import { TEST_OPTIONS } from './options.ts'
 
 export const TEST_COMMAND = defineCommand({
   name: 'test',
-  summary: 'Check that connections really connect',
+  summary: 'Test that connections work',
   description:
-    "Connects from this machine with the values in Vault. Uses the provider's own hook if Airflow is installed; otherwise logs in to PostgreSQL, MySQL and HTTP servers itself, and checks that other hosts are reachable. Exits with status 1 unless every login was verified.",
+    "Connects from this machine using the values in Vault. If Airflow is installed, uses the provider's own hook. Otherwise, logs in directly to PostgreSQL, MySQL and HTTP servers, and only checks that other hosts are reachable. Exits with status 1 unless every login was verified.",
   arguments: { '[ids...]': 'the connections to test' },
   options: TEST_OPTIONS,
   examples: ['plenum test warehouse', 'plenum test --all --allow-unverified', 'plenum test api --http-path /v1/me'],

@@ -7,7 +7,10 @@ export interface Address {
   readonly port: number
 }
 
-/** By connection type or URL scheme. Types whose port depends on their settings, such as smtp, are left out. */
+/**
+ * Default ports by connection type or URL scheme. Types whose port depends on their settings, such as smtp, are
+ * omitted.
+ */
 const DEFAULT_PORTS: ReadonlyMap<string, number> = new Map(
   Object.entries({
     cassandra: 9042,
@@ -34,10 +37,10 @@ const DEFAULT_PORTS: ReadonlyMap<string, number> = new Map(
   }),
 )
 
-/** Their `host` is a file's path. */
+/** Connection types whose `host` is a file path. */
 const LOCAL_TYPES: ReadonlySet<string> = new Set(['fs', 'leveldb', 'sqlite'])
 
-/** A name or a URL, also of JDBC. Of a list of servers it matches the first. */
+/** Matches a host name or URL, including JDBC URLs. In a list of servers, it matches the first one. */
 const LOCATION =
   /^(?:(?:jdbc:)?([a-z][\w+.-]*):\/\/)?(?:[^/?#]*@)?(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d+))?(?:[/?#;,]|$)/i
 
@@ -55,13 +58,19 @@ export function addressOf(subject: Subject): Address | 'no-host' | 'no-port' {
   return Number.isInteger(port) && port > 0 && port < 2 ** 16 ? { host, port } : 'no-port'
 }
 
-/** HttpHook appends the port to the whole host, so after a path it becomes part of that path. */
+/**
+ * Returns whether an HTTP connection has both a port and a path in its host. HttpHook appends the port to the whole
+ * host string, so the port would become part of the path.
+ */
 export function hasPortAfterPath(subject: Subject): boolean {
   const host = fieldOf(subject, 'host').replace(/^\w+:\/\//, '')
   return subject.type === 'http' && fieldOf(subject, 'port') !== '' && /[/?#]/.test(host)
 }
 
-/** Null if `host` may contain a secret. A password with a "/" in a URL would be mistaken for the host and port. */
+/**
+ * Returns `host:port` for display, or null if `host` may contain a secret. For example, a URL password that contains
+ * "/" would be parsed as the host and port.
+ */
 export function shownAddress(subject: Subject): string | null {
   const address = addressOf(subject)
   const text = fieldOf(subject, 'host')

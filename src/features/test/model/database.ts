@@ -1,4 +1,4 @@
-/** Reads a PostgreSQL or MySQL connection as its hook does, and explains a failed login. Pure. */
+/** Interprets a PostgreSQL or MySQL connection the way its hook does, and explains login failures. Pure. */
 import { isFalsy } from '../../../airflow/connection.ts'
 import { AirflowDatabaseError, connectionDsn, type Failure, type ServerDsn } from '../../../airflow/db/index.ts'
 import { isJsonObject, type JsonObject, parseJsonText } from '../../../airflow/index.ts'
@@ -7,7 +7,7 @@ import { FAILURES, failed, unverified, type Verdict } from './result.ts'
 import { fieldOf, type Subject } from './subject.ts'
 
 export type DatabasePlan =
-  /** `doubt` replaces a success: Airflow's driver would connect in another way. */
+  /** If set, `doubt` is reported instead of a success, because Airflow's driver would connect differently. */
   | { readonly kind: 'login'; readonly dsn: ServerDsn; readonly doubt: Verdict | undefined }
   | { readonly kind: 'invalid'; readonly verdict: Verdict }
   | { readonly kind: 'unsupported'; readonly reason: string }
@@ -17,14 +17,17 @@ const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/
 /** PostgresHook passes `extra` to libpq, where these keys replace the connection's fields. */
 const POSTGRES_OVERRIDES = { host: 'host', port: 'port', user: 'login', password: 'password', dbname: 'schema' }
 
-/** For each key of `extra`, the values that the built-in test applies or knows to work. Any other prevents `ok`. */
+/**
+ * For each key of `extra`, the values that the built-in test applies or that are known to work. Any other value
+ * prevents an `ok` result.
+ */
 type Checked = Readonly<Record<string, RegExp>>
 
 const each = (keys: string, values: RegExp): Checked => Object.fromEntries([...words(keys)].map((key) => [key, values]))
 
 const POSTGRES_CHECKED: Checked = {
   ...each('host port user password dbname options sslmode sslrootcert sslcert sslkey', /^/),
-  // These are labels, or matter only with `iam`.
+  // These keys are only labels, or only matter when `iam` is set.
   ...each('application_name fallback_application_name iam aws_conn_id azure_conn_id', /^/),
   ...each('redshift redshift-serverless cluster-identifier workgroup-name', /^/),
   ...each('connect_timeout tcp_user_timeout', /^\d{1,9}$/),
@@ -43,11 +46,11 @@ const MYSQL_CHECKED: Checked = {
   cursor: /^(?:ss|dict|ssdict)cursor$/i,
 }
 
-/** MySqlHook gives each driver other TLS keys. */
+/** The TLS keys of `extra`. MySqlHook passes different keys to each driver. */
 const MYSQLCLIENT_TLS: Checked = { ssl_mode: /^[A-Z_]+$/, ...each('ssl.ca ssl.cert ssl.key', /^/) }
 const CONNECTOR_TLS: Checked = each('ssl_ca ssl_cert ssl_key', /^/)
 
-/** The other parameters of libpq 18, of the Python drivers and of the hook. */
+/** Valid parameters of libpq 18, the Python drivers and the hook that the built-in test does not apply. */
 const POSTGRES_NOT_APPLIED = words(`
   hostaddr passfile service require_auth channel_binding replication gssencmode requiressl sslnegotiation sslpassword
   sslcertmode sslcrl sslcrldir sslsni sslkeylogfile requirepeer ssl_min_protocol_version ssl_max_protocol_version
@@ -55,20 +58,23 @@ const POSTGRES_NOT_APPLIED = words(`
   scram_client_key scram_server_key oauth_issuer oauth_client_id oauth_client_secret oauth_scope
   database autocommit prepare_threshold sqlalchemy_scheme sqlalchemy_query`)
 
-/** With no password at all, the driver would send the user's PGPASSWORD or ~/.pgpass. */
+/**
+ * A placeholder password. With an empty password, the driver would send the user's own from PGPASSWORD or ~/.pgpass.
+ */
 const NO_PASSWORD = 'the connection has no password'
 
-export const USE_AIRFLOW: string = "--airflow <python> tests it with Airflow's own driver"
+export const USE_AIRFLOW: string = "pass --airflow <python> to test with Airflow's own driver"
 
 export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan {
   const subject = kind === 'postgres' ? withOverrides(given) : withSslObject(given)
   const extra = subject.extra.reveal()
-  if (!isFalsy(extra['iam'])) return { kind: 'unsupported', reason: 'it logs in with a cloud token (extra.iam)' }
+  if (!isFalsy(extra['iam']))
+    return { kind: 'unsupported', reason: 'the connection logs in with a cloud token (extra.iam)' }
   const fault = hostFault(given)
   if (fault !== undefined) return { kind: 'invalid', verdict: fault }
   if (!/^[\w.:-]+$/.test(fieldOf(subject, 'host')) || !isFalsy(extra['unix_socket']))
-    return { kind: 'unsupported', reason: 'the built-in login needs a single host name or address' }
-  if (fieldOf(subject, 'login') === '') return { kind: 'unsupported', reason: 'it has no login' }
+    return { kind: 'unsupported', reason: 'the built-in login test requires a single host name or IP address' }
+  if (fieldOf(subject, 'login') === '') return { kind: 'unsupported', reason: 'the connection has no login' }
   const port = fieldOf(subject, 'port')
   if (!/^\d*$/.test(port) || Number(port) >= 2 ** 16) return invalid('the port is not a number from 1 to 65535')
   try {
@@ -76,18 +82,23 @@ export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan
     return kind === 'postgres' ? planPostgres(subject, dsn) : planMysql(subject, dsn)
   } catch (error) {
     if (!(error instanceof AirflowDatabaseError)) throw error
-    return invalid(`extra.${kind === 'postgres' ? 'sslmode' : 'ssl_mode'} is not a TLS mode`)
+    return invalid(`extra.${kind === 'postgres' ? 'sslmode' : 'ssl_mode'} is not a valid TLS mode`)
   }
 }
 
-/** A host that PostgreSQL's and MySQL's drivers would take for a name that does not exist. */
+/**
+ * Returns a failure if the host is malformed in a way that the PostgreSQL and MySQL drivers would report as an unknown
+ * host name.
+ */
 export function hostFault(subject: Subject): Verdict | undefined {
   const { type } = subject
   if (type !== 'postgres' && type !== 'mysql') return undefined
   if (fieldOf(subject, type === 'postgres' ? 'extra.hostaddr' : 'extra.unix_socket') !== '') return undefined
   const host = fieldOf(type === 'postgres' ? withOverrides(subject) : subject, 'host')
-  if (host !== host.trim()) return failed('settings', 'the host starts or ends with whitespace', 'remove it')
-  if (/^[\w.-]+:\d+$/.test(host)) return failed('settings', 'the host contains a port', 'move it to the field port')
+  if (host !== host.trim())
+    return failed('settings', 'the host starts or ends with whitespace', 'remove the whitespace')
+  if (/^[\w.-]+:\d+$/.test(host))
+    return failed('settings', 'the host contains a port', 'move the port to the `port` field')
   return undefined
 }
 
@@ -96,10 +107,12 @@ function uncheckedOf(extra: JsonObject, checked: Checked): Verdict | undefined {
     .filter(
       ([key, value]) => typeof value === 'object' || !Object.hasOwn(checked, key) || !checked[key]?.test(`${value}`),
     )
-    // The hook drops a null, but only after it has replaced the connection's field.
+    // The hook drops null values, but only after they have overridden the connection's fields.
     .filter(([key, value]) => value !== null || Object.hasOwn(POSTGRES_OVERRIDES, key))
     .map(([key]) => key)
-  return keys.length === 0 ? undefined : unverified(`logged in, but without ${namesOf(keys)}`, USE_AIRFLOW)
+  return keys.length === 0
+    ? undefined
+    : unverified(`logged in, but the test did not apply ${namesOf(keys)}`, USE_AIRFLOW)
 }
 
 function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
@@ -108,14 +121,17 @@ function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
     (key) => extra[key] !== null && !Object.hasOwn(POSTGRES_CHECKED, key) && !POSTGRES_NOT_APPLIED.has(key),
   )
   if (unknown.length > 0)
-    return invalid(`PostgreSQL's driver rejects ${namesOf(unknown)}`, 'extra may only have libpq parameters')
+    return invalid(`PostgreSQL's driver rejects ${namesOf(unknown)}`, 'extra may contain only libpq parameters')
   if (!/^(?:|disable|allow|prefer|require|verify-ca|verify-full)$/.test(fieldOf(subject, 'extra.sslmode')))
-    return invalid('extra.sslmode is not a TLS mode')
+    return invalid('extra.sslmode is not a valid TLS mode')
   const lacksCa = dsn.tls.mode.startsWith('verify') && fieldOf(subject, 'extra.sslrootcert') === ''
   const doubt =
     uncheckedOf(extra, POSTGRES_CHECKED) ??
     (lacksCa
-      ? unverified("logged in, but with public CAs, which Airflow's driver does not use", 'set extra.sslrootcert')
+      ? unverified(
+          "logged in, but verified the server against public CAs, which Airflow's driver does not use",
+          'set extra.sslrootcert',
+        )
       : undefined)
   const login = {
     password: dsn.password || NO_PASSWORD,
@@ -150,7 +166,7 @@ function withOverrides(subject: Subject): Subject {
   return { ...subject, fields }
 }
 
-/** MySqlHook also accepts `extra.ssl` as JSON text, which is how a URI has it. */
+/** Expands `extra.ssl` if it is a JSON string, as it is in a connection URI. MySqlHook accepts that form too. */
 function withSslObject(subject: Subject): Subject {
   const ssl = parseJsonText(fieldOf(subject, 'extra.ssl'))?.value
   const parts = Object.entries(isJsonObject(ssl) ? ssl : {}).flatMap(([key, value]) =>
@@ -179,16 +195,19 @@ const VERDICTS: Readonly<Partial<Record<Failure, Verdict>>> = {
   lost: FAILURES.closed,
   locked: failed('login', 'the account is locked'),
   expired: failed('login', 'the password has expired'),
-  busy: failed('login', 'the server has no free connection or is starting up', 'try again later'),
+  busy: failed('login', 'the server has too many connections or is still starting up', 'try again later'),
 }
 
 export const UNREADABLE_TLS_FILE: Verdict = failed(
   'tls',
-  'a certificate or key file of the connection cannot be used',
-  "the path may exist only where Airflow's tasks run",
+  "the connection's certificate or key file is missing or invalid",
+  "check the path; the file may exist only on the machines that run Airflow's tasks",
 )
 
-/** A timeout is not among these: only a further probe tells its step. */
+/**
+ * Converts a database error to a verdict. Timeouts are not handled here, because finding the step that timed out needs
+ * another probe.
+ */
 export function databaseFailure({ failure, code, cause }: AirflowDatabaseError): Verdict {
   if (failure === undefined && code === 'import-database-tls')
     return cause === undefined ? FAILURES.tls : UNREADABLE_TLS_FILE
@@ -197,7 +216,7 @@ export function databaseFailure({ failure, code, cause }: AirflowDatabaseError):
     failed(
       'login',
       'the server responded with an unexpected error',
-      "check the type and the port, and the server's log",
+      "check the connection's type and port, and the server's log",
     )
   )
 }

@@ -1,4 +1,4 @@
-/** Decides which hooks are worth calling and what their answers mean. Pure. */
+/** Decides which hooks to call and interprets their results. Pure. */
 import { isFalsy } from '../../../airflow/connection.ts'
 import { formOf } from '../../../airflow/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -10,14 +10,14 @@ import { fieldOf, hasSecret, type Subject } from './subject.ts'
 export type HookAnswer =
   /** `tester` is the class that defines `test_connection`. `usedPassword` is known only for PostgreSQL. */
   | { readonly kind: 'passed'; readonly hook: string; readonly tester: string; readonly usedPassword?: boolean }
-  /** The message may quote a secret. */
+  /** The message may contain a secret. */
   | { readonly kind: 'failed'; readonly hook: string; readonly message: Sensitive<string> }
   | { readonly kind: 'timeout' | 'no-method' | 'skipped' | 'other-connection'; readonly hook: string }
   | { readonly kind: 'no-provider' | 'not-found' }
 
 /**
- * Classes whose `test_connection` is never called, and why. Their subclasses are skipped too, unless they override it.
- * The exception is HttpHook for the type `http`, which is called with GET.
+ * Hook classes whose `test_connection` is never called, with the reason. Subclasses are skipped too, unless they
+ * override the method. The exception is HttpHook for the `http` type, which is called with GET.
  */
 export const SKIPPED_TESTERS: Readonly<Record<string, string>> = {
   AzureDataFactoryHook: 'passes without connecting',
@@ -30,15 +30,21 @@ export const SKIPPED_TESTERS: Readonly<Record<string, string>> = {
   PydanticAIHook: 'passes without connecting',
 }
 
-/** These request an endpoint that is public on most servers. */
+/** Hooks whose test requests an endpoint that needs no login on most servers. */
 const WITHOUT_LOGIN: ReadonlySet<string> = new Set(['AirbyteHook', 'KubernetesHook', 'VespaHook'])
-/** These ignore a password that has no login. */
+/** Hooks that ignore the password if the connection has no login. */
 const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
 
-/** Without a secret, these hooks connect anonymously. Others would fall back on this machine's cloud identity. */
+/**
+ * Connection types whose hooks connect anonymously if there is no secret. Other hooks would fall back to this machine's
+ * cloud identity.
+ */
 const ANONYMOUS_TYPES: ReadonlySet<string> = new Set(['fs', 'ftp', 'kafka', 'mysql', 'postgres', 'smtp', 'trino'])
 
-/** False for settings that cannot give `ok` anyway, and for SQLite, whose hook creates the file that it should find. */
+/**
+ * Returns whether to test the connection with its hook. False if its settings rule out an `ok` result, and for SQLite,
+ * whose hook would create a missing database file.
+ */
 export function isForHook(subject: Subject): boolean {
   const { type, fields } = subject
   if (type === 'http') return planRequest(subject).kind === 'request'
@@ -52,15 +58,16 @@ export function isForHook(subject: Subject): boolean {
 
 const PLAIN_KEY =
   /^(?:application_name|client_encoding|connect_timeout|cursor|client|dbname|keepalives\w*|options|ssl_mode|sslrootcert|ssl_ca)$/
-/** Parameters of libpq that only choose or restrict how it connects. */
+/** The libpq parameters that only select or restrict how it connects. */
 const PLAIN_LIBPQ_KEY =
   /^(?:target_session_attrs|load_balance_hosts|channel_binding|require_auth|gssencmode|fallback_application_name|tcp_user_timeout|ssl(?:compression|negotiation|sni|certmode|crl|crldir)|(?:ssl_)?m(?:in|ax)_protocol_version)$/
 const LOCAL_KEY =
   /^(?:auth|auth_type|iam|in_cluster|driver.*|kube_config.*|credential_config_file|keyfile_dict|keytab|spark-binary|.+_(?:file|path))$/
 
 /**
- * The keys of `extra` by which a test could run a program or present a file or the identity of this machine. Hooks pass
- * `extra` on to their libraries, so for a hook every unknown key counts. HttpHook sends unknown keys as headers.
+ * Returns the keys of `extra` that could make a test run a program, or authenticate with this machine's files or
+ * identity. Hooks pass `extra` to their libraries, so every unknown key is included for a hook. The exception is
+ * HttpHook, which sends unknown keys as headers.
  */
 export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): string[] {
   const known = new Set(formOf(type).extra.map(({ name }) => name))
@@ -87,19 +94,22 @@ export function judgePassed(
   if (NEEDING_LOGIN.has(tester) && hasPassword && fieldOf(subject, 'login') === '')
     return unverified('connected, but the hook ignores the password because the connection has no login')
   if (tester === 'GoogleBaseHook' && subject.extra.reveal()['is_anonymous'])
-    return unverified('the hook passes an anonymous connection without connecting')
+    return unverified('the hook reports success for an anonymous connection without actually connecting')
   return passed("the hook's test passed")
 }
 
-/** HTTP is `ok` only if both tests pass: the hook's passes on a public page, and the built-in one is not the hook. */
+/**
+ * Combines the results of the two HTTP tests. Both must pass, because the hook's test also passes on a public page and
+ * the built-in test does not exercise the hook.
+ */
 export function judgeHttp(builtin: TestOutcome, hook: TestOutcome, answer: HookAnswer): TestOutcome {
   if (builtin.status === 'ok') return hook.status === 'ok' ? { ...hook, message: builtin.message } : hook
-  // The hook fails on a status such as 404, which says nothing about the connection.
+  // The hook fails on statuses such as 404, which do not show that the connection is wrong.
   const isStatus = answer.kind === 'failed' && /^4\d\d:/.test(answer.message.reveal())
   return builtin.status === 'unverified' && hook.status === 'failed' && !isStatus ? hook : builtin
 }
 
-/** A login that works is not `ok` if a task that asks the connection for its hook would fail. */
+/** Downgrades an `ok` outcome if the login works but a task that calls `get_hook()` on the connection would fail. */
 export function judgeUsable(
   { type, storedType }: Subject,
   outcome: TestOutcome,
@@ -109,21 +119,27 @@ export function judgeUsable(
   const answer = asked === 'no-consent' ? undefined : asked
   const unusable = (why: string, hint: string) => ({ ...outcome, ...unverified(`the login works, but ${why}`, hint) })
   if (answer?.kind === 'no-provider')
-    return unusable('get_hook() fails in this Python', `install apache-airflow-providers-${type} with its dependencies`)
+    return unusable(
+      'get_hook() fails in this Python environment',
+      `install apache-airflow-providers-${type} with its dependencies`,
+    )
   if (answer?.kind === 'failed' && classifyMessage(answer.message) === 'no-driver')
-    return unusable('the hook fails in this Python', `install the driver that ${answer.hook} needs`)
+    return unusable('the hook fails in this Python environment', `install the driver that ${answer.hook} needs`)
   if (type === storedType) return outcome
   return unusable(
     `get_hook() and SQLExecuteQueryOperator fail: Airflow has no hook for the type ${storedType}`,
-    `set conn_type to ${type}; until then, only code that calls PostgresHook itself can use it`,
+    `set conn_type to ${type}; until then, the connection works only in code that calls PostgresHook directly`,
   )
 }
 
-/** The first match counts. Messages about a login often mention TLS, so the login comes first. */
+/**
+ * Patterns that classify a hook's error message. The first match wins. Login errors often mention TLS, so they come
+ * before TLS errors.
+ */
 const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
   [
     /invalid (?:dsn|connection option|sslmode|integer value)/i,
-    failed('settings', 'the driver rejects a setting of the connection', 'check the port and the keys of extra'),
+    failed('settings', "the driver rejected one of the connection's settings", 'check the port and the keys in extra'),
   ],
   [
     /could not translate host|name or service not known|name resolution|nodename nor servname|failed to resolve|unknown (?:mysql )?server host/i,
@@ -133,8 +149,8 @@ const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
     /not found in known_hosts/i,
     failed(
       'login',
-      "the server's host key is not in ~/.ssh/known_hosts, so the hook refuses it",
-      'set extra.host_key to its public key, or add it to known_hosts here and on every worker',
+      "the hook rejected the server's host key because it is not in ~/.ssh/known_hosts",
+      "set extra.host_key to the server's public key, or add the key to known_hosts on this machine and on every worker",
     ),
   ],
   [
@@ -157,13 +173,13 @@ const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
   ],
   [/connection refused|no route to host|network is unreachable|unable to connect to port/i, FAILURES.refused],
   [/server does(?: not|n't) support (?:SSL|it)\b/i, FAILURES.noTls],
-  [/read timed out/i, failed('request', 'no response within extra.timeout', 'raise extra.timeout')],
+  [/read timed out/i, failed('request', 'no response within extra.timeout', 'increase extra.timeout')],
   [/certificate|\[SSL|SSL(?: |\/TLS )?(?:connection )?error|TLS\/SSL error|STARTTLS/i, FAILURES.tls],
 ]
 
 const MISSING_DRIVER = /^No module named|do not have `[\w-]+` (?:package )?installed|pip install /i
 
-/** Undefined if the message is not recognised. */
+/** Classifies a hook's error message. Returns undefined if the message is not recognised. */
 export function classifyMessage(message: Sensitive<string>): Verdict | 'no-driver' | undefined {
   const text = message.reveal()
   return MESSAGES.find(([pattern]) => pattern.test(text))?.[1] ?? (MISSING_DRIVER.test(text) ? 'no-driver' : undefined)

@@ -1,4 +1,7 @@
-/** Reads an HTTP connection as HttpHook does, and decides what the responses show about its credentials. Pure. */
+/**
+ * Interprets an HTTP connection the way HttpHook does, and decides from the responses whether its credentials work.
+ * Pure.
+ */
 import { isFalsy } from '../../../airflow/connection.ts'
 import type { JsonObject } from '../../../airflow/index.ts'
 import { unquote } from '../../../airflow/python-url.ts'
@@ -15,13 +18,13 @@ export interface HttpRequest {
   readonly headers: Headers
   /** Basic authentication, and every header of `extra` that could be a credential. */
   readonly credentials: Sensitive<Headers>
-  /** A password without a login: HttpHook does not send it, but a DAG may. */
+  /** True if the connection has a password but no login. HttpHook does not send such a password, but a DAG may. */
   readonly hasUnsentPassword: boolean
-  /** False, true, or the path of a CA file. */
+  /** Whether to verify the server's certificate, or the path of a CA file to verify it with. */
   readonly verify: boolean | string
   /** The paths of a client certificate and its key. */
   readonly clientFiles: readonly string[]
-  /** Whether the variables that name a CA file count. */
+  /** Whether to honour the environment variables that specify a CA file. */
   readonly trustsEnv: boolean
   /** `extra.timeout`: how long the hook waits to connect, and for each part of the response. */
   readonly idleMs: number | undefined
@@ -39,15 +42,15 @@ const OPTIONS =
 const MAX_REDIRECTS = 5
 const PLAIN_HEADER = /^(?:accept(?:-\w+)?|content-type|user-agent|cache-control|host)$/i
 
-/** `path` is appended to the base URL, like the `endpoint` of HttpOperator. */
+/** Builds the test request for a connection. `path` is appended to the base URL, like HttpOperator's `endpoint`. */
 export function planRequest(subject: Subject, path = ''): HttpPlan {
   const extra = subject.extra.reveal()
   if (!isFalsy(extra['proxies'] ?? extra['proxy']) || /^(?:true|t|1)$/i.test(fieldOf(subject, 'extra.srv_lookup')))
-    return { kind: 'unsupported', reason: 'the built-in test uses no proxy and no SRV record' }
+    return { kind: 'unsupported', reason: 'the built-in test does not support proxies or SRV records' }
   const fault = urlFault(subject) ?? optionFault(extra)
   if (fault !== undefined) return fault
   const url = urlOf(subject, path)
-  if (url === undefined) return invalid('host, port and schema do not form an http or https URL')
+  if (url === undefined) return invalid('the host, port and schema fields do not form a valid http or https URL')
   const given = Object.entries(extra).filter(([name, value]) => !OPTIONS.test(name) && value !== null)
   const headers = given.filter(isHeader)
   const wrong = given.find((header) => !isHeader(header))
@@ -83,37 +86,40 @@ function verifyOf(extra: JsonObject): Json {
   return extra['verify' in extra ? 'verify' : 'verify_ssl'] ?? true
 }
 
-/** With a limit that is not a number, the hook fails at the first redirect. */
+/**
+ * Returns the redirect limit. If `max_redirects` is not a number, the hook fails on the first redirect, so the limit is
+ * 0.
+ */
 function maxRedirectsOf(extra: JsonObject): number {
   const limit = extra['max_redirects'] ?? MAX_REDIRECTS
   return typeof limit !== 'number' || isFalsy(extra['allow_redirects'] ?? true) ? 0 : Math.min(limit, MAX_REDIRECTS)
 }
 
-/** The hook passes these to `requests` without converting them. */
+/** Validates the options in `extra` that HttpHook passes to `requests` without converting them. */
 function optionFault(extra: JsonObject): HttpPlan | undefined {
   const { timeout = null, cert = null } = extra
   if (timeout !== null && !(typeof timeout === 'number' && timeout > 0))
     return invalid(
-      'HttpHook needs a positive number for extra.timeout',
-      "a value in a URI's query is text: write extra as JSON or YAML, with the number unquoted",
+      'HttpHook requires extra.timeout to be a positive number',
+      'write extra as JSON or YAML with the number unquoted, because values in a URI query are always strings',
     )
   if (!isFalsy(cert) && [cert].flat().some((file) => typeof file !== 'string'))
-    return invalid('extra.cert is not a path or a pair of paths')
+    return invalid('extra.cert must be a path or a pair of paths')
   const verify = verifyOf(extra)
   if (!isFalsy(verify) && verify !== true && typeof verify !== 'string')
-    return invalid('extra.verify is not true, false or a path')
+    return invalid('extra.verify must be true, false or a path')
   return undefined
 }
 
 function urlFault(subject: Subject): HttpPlan | undefined {
   if (hasPortAfterPath(subject))
     return invalid(
-      'HttpHook appends the port to the path in host, and does not connect to that port',
-      'write the port into host, as in http://example.com:8080/path, and remove the field port',
+      'the host contains a path, so HttpHook would append the port to that path instead of connecting to the port',
+      'put the port in the host, as in http://example.com:8080/path, and remove the `port` field',
     )
   if (!fieldOf(subject, 'host').includes('://') && !/^(?:https?)?$/i.test(fieldOf(subject, 'schema')))
     return invalid(
-      "HttpHook uses schema as the URL's scheme, and it is not http or https",
+      'the `schema` field must be http or https, because HttpHook uses it as the URL scheme',
       'Airflow reads the path of a connection URI as schema: put the whole base URL in host, and remove schema and port',
     )
   return undefined
@@ -145,9 +151,12 @@ export const isSuccess = (status: number): boolean => status >= 200 && status < 
 export const isRedirect = (status: number): boolean => status >= 300 && status < 400
 const isDenied = (status: number): boolean => status === 401 || status === 403
 
-const OTHER_PATH = '--http-path <path> tests an endpoint that requires a login'
+const OTHER_PATH = 'pass --http-path <path> to test an endpoint that requires a login'
 
-/** `anonymous` is the status of the same request without credentials, which is made only after a success. */
+/**
+ * Returns the verdict for an HTTP status. `anonymous` is the status of the same request without credentials, which is
+ * sent only after a success.
+ */
 export function judgeResponse(request: HttpRequest, status: number, anonymous?: number): Verdict {
   if (status >= 500) return failed('request', `the server responded with HTTP ${status}`)
   if (request.hasUnsentPassword && (isDenied(status) || !hasCredentials(request)))
@@ -162,12 +171,12 @@ export function judgeResponse(request: HttpRequest, status: number, anonymous?: 
     )
   if (isRedirect(status))
     return unverified(
-      `HTTP ${status}; a redirect to another server, in a loop or forbidden by extra is not followed`,
+      `HTTP ${status}; the redirect was not followed because it goes to another server, loops, or is disabled in extra`,
       OTHER_PATH,
     )
-  if (!isSuccess(status)) return unverified(`HTTP ${status}, which says nothing about the login`, OTHER_PATH)
+  if (!isSuccess(status)) return unverified(`HTTP ${status}, which does not show whether the login works`, OTHER_PATH)
   if (!hasCredentials(request)) return passed(`HTTP ${status}; the connection has no credentials to test`)
   return anonymous !== undefined && (isDenied(anonymous) || isRedirect(anonymous))
-    ? passed(`logged in (HTTP ${status}, and ${anonymous} without credentials)`)
-    : unverified(`HTTP ${status}, but the server does not refuse a request without credentials`, OTHER_PATH)
+    ? passed(`logged in (HTTP ${status} with credentials, ${anonymous} without)`)
+    : unverified(`HTTP ${status}, but the server did not reject the same request without credentials`, OTHER_PATH)
 }

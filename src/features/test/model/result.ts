@@ -1,14 +1,23 @@
-/** The result of testing one connection. Its texts are Plenum's own: none quotes a value, a server or a hook. */
+/**
+ * The result of testing one connection. All messages are written by Plenum and never quote a value, a server's response
+ * or a hook's output.
+ */
 
-/** `unverified`: something answered, but that does not show that the login works, or that a task can use it. */
+/**
+ * `unverified` means that the server responded, but the test could not confirm that the login works or that a task can
+ * use the connection.
+ */
 export type TestStatus = 'ok' | 'failed' | 'unverified' | 'untested'
 
-/** `request` is whatever follows the login. `hook` is a failure in Airflow's hook that could not be classified. */
+/**
+ * The step at which a test failed. `request` is anything after the login, and `hook` is an unclassified failure in
+ * Airflow's hook.
+ */
 export type TestStep = 'lookup' | 'settings' | 'dns' | 'tcp' | 'tls' | 'login' | 'request' | 'hook'
 
 export interface Verdict {
   readonly status: TestStatus
-  /** Null unless the test failed. */
+  /** The step that failed, or null if the test did not fail. */
   readonly step: TestStep | null
   readonly message: string
   readonly hint: string | null
@@ -18,7 +27,7 @@ export interface TestOutcome extends Verdict {
   readonly method: 'airflow' | 'builtin' | 'reachability' | 'none'
   /** The hook's class, if `method` is `airflow`. */
   readonly hook: string | null
-  /** Why a stronger test was not used. */
+  /** The reason why a more thorough test was not used. */
   readonly note: string | null
 }
 
@@ -28,7 +37,7 @@ export interface ConnectionTest extends TestOutcome {
   readonly type: string | null
   /** `host:port`. Null if there is none, or if the host may contain a secret. */
   readonly address: string | null
-  /** The fields for which plenum.yaml has another value than the one in Vault, which was tested. */
+  /** The fields whose value in plenum.yaml differs from the tested value in Vault. */
   readonly differs: readonly string[]
 }
 
@@ -64,23 +73,31 @@ export const FAILURES: Readonly<
     'the host name does not resolve',
     'check the host; the name of a Compose or Kubernetes service resolves only inside its network',
   ),
-  refused: failed('tcp', 'connection refused or host unreachable', 'check the host and port, and that the server runs'),
-  tcpTimeout: failed('tcp', 'timed out', 'a firewall may block this machine; --timeout waits longer'),
+  refused: failed(
+    'tcp',
+    'connection refused or host unreachable',
+    'check the host and port, and that the server is running',
+  ),
+  tcpTimeout: failed('tcp', 'timed out', 'check whether a firewall blocks this machine, or increase --timeout'),
   silent: failed(
     'login',
     'the port is open, but the server did not respond in time',
-    'check the port; --timeout waits longer',
+    'check the port, or increase --timeout',
   ),
-  closed: failed('login', 'the server closed the connection or speaks another protocol', 'check the type and the port'),
+  closed: failed(
+    'login',
+    'the server closed the connection or uses a different protocol',
+    "check the connection's type and port",
+  ),
   tls: failed(
     'tls',
     'the handshake failed or the certificate is not trusted',
-    "check the connection's TLS settings and CA file, and that the certificate names this host",
+    "check the connection's TLS settings and CA file, and that the certificate is valid for this host",
   ),
   noTls: failed(
     'tls',
     'the server does not offer TLS',
-    "the connection requires it: enable TLS on the server, or change the connection's TLS mode",
+    "the connection requires TLS: enable it on the server, or change the connection's TLS mode",
   ),
   login: failed('login', 'the server rejected the credentials'),
   origin: failed(
@@ -88,7 +105,11 @@ export const FAILURES: Readonly<
     'the server does not accept this user from this machine',
     "check pg_hba.conf (PostgreSQL) or the account's host (MySQL), and whether the server requires TLS",
   ),
-  database: failed('login', 'the database does not exist or this user may not open it', 'check the field schema'),
+  database: failed(
+    'login',
+    'the database does not exist, or this user does not have access to it',
+    'check the database name in the `schema` field',
+  ),
 }
 
 export const PASSWORD_NOT_USED: Verdict = unverified(
@@ -96,7 +117,10 @@ export const PASSWORD_NOT_USED: Verdict = unverified(
   'pg_hba.conf trusts this machine, so a wrong password would pass too',
 )
 
-/** 1 for a failure, and for a login that was not verified unless that is allowed. 3 if only an apply is pending. */
+/**
+ * Returns the exit status: 1 if a test failed, or if a login was not verified and `allowUnverified` is false. Otherwise
+ * 3 if plenum.yaml has unapplied changes, and 0 if it does not.
+ */
 export function exitStatusOf(results: readonly ConnectionTest[], allowUnverified: boolean): 0 | 1 | 3 {
   const isAccepted = ({ status }: Verdict): boolean => status === 'ok' || (allowUnverified && status !== 'failed')
   if (!results.every(isAccepted) || (results.length === 0 && !allowUnverified)) return 1

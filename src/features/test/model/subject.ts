@@ -1,4 +1,4 @@
-/** A connection as the tests read it. Pure. */
+/** The normalized form of a connection under test. Pure. */
 import { isFalsy } from '../../../airflow/connection.ts'
 import { isSecretField, type JsonObject, type ReadConnection } from '../../../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -6,7 +6,7 @@ import { flattenData, splitFieldPath, textOf } from '../../../hub/index.ts'
 
 export interface Subject {
   readonly id: string
-  /** Without the driver of a SQLAlchemy URL: `postgres` for `postgresql+psycopg2`. */
+  /** The connection type without any SQLAlchemy driver suffix, such as `postgres` for `postgresql+psycopg2`. */
   readonly type: string
   readonly storedType: string
   /** The fields that have a value, by dotted name: `host`, `extra.ssl.ca`. */
@@ -29,7 +29,7 @@ export function subjectOf(connection: ReadConnection): Subject {
   }
 }
 
-/** Empty if the connection does not have the field. */
+/** Returns a field's value, or an empty string if the field is not set. */
 export function fieldOf({ fields }: Subject, name: string): string {
   return fields.get(name)?.reveal() ?? ''
 }

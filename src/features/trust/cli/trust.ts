@@ -10,7 +10,7 @@ import { listConsents, withdrawConsents } from '../trust.ts'
 export function list({ processEnv }: GlobalOptions, screen: Screen): number {
   const trusted = listConsents(processEnv)
   const rows = trusted.map((one) => [one.folder, one.acceptedAt.slice(0, 10), describeRequest(one)])
-  if (rows.length === 0) screen.say('nothing is trusted yet')
+  if (rows.length === 0) screen.say('no trusted addresses yet')
   else screen.print(table([['FOLDER', 'SINCE', 'ACCEPTED'], ...rows]).join('\n'))
   screen.document({ trusted })
   return 0
@@ -20,7 +20,7 @@ export function remove(given: string | undefined, { hub, processEnv }: GlobalOpt
   const folder = given ?? (hub === undefined ? nearestHub() : findHub(hub))?.folder ?? process.cwd()
   const removed = withdrawConsents(folder, processEnv)
   for (const one of removed) screen.say(visible(`no longer trusted for ${one.folder}: ${describeRequest(one)}`))
-  if (removed.length === 0) screen.say(visible(`nothing is trusted for ${folder}`))
+  if (removed.length === 0) screen.say(visible(`no trusted addresses for ${folder}`))
   screen.document({ removed })
   return 0
 }

@@ -20,9 +20,9 @@ export const UI_OPTIONS = {
     help: 'print a single-use sign-in link (valid for a minute) instead of opening a browser',
     conflicts: ['url'],
   },
-  '--listen <place>': { help: 'HOST:PORT to listen on; other hosts than loopback need TLS', parse: parseListen },
+  '--listen <place>': { help: 'HOST:PORT to listen on; non-loopback hosts need TLS', parse: parseListen },
   '--tls-cert <file>': 'PEM certificate, with its chain',
-  '--tls-key <file>': 'PEM key of the certificate',
-  '--url <address>': 'public https address, to serve other people',
+  '--tls-key <file>': 'PEM private key for the certificate',
+  '--url <address>': 'public HTTPS address, to serve other users',
 } as const
 export type UiFlags = Flags<typeof UI_OPTIONS>

@@ -6,7 +6,7 @@ export const UI_COMMAND = defineCommand({
   name: 'ui',
   summary: 'Open the web UI',
   description:
-    'Serves the web UI on this machine until Ctrl-C, and opens it signed in to all embedded environments and the one named by -e. If it is already running for this hub, opens that one and exits. With --url it serves other people over TLS, and everyone signs in with their own account.',
+    'Serves the web UI on this machine until you press Ctrl-C, and opens it in your browser, signed in to all embedded environments and the environment selected with -e. If the web UI is already running for this hub, opens that instance and exits. With --url, serves other users over TLS, and each user signs in with their own account.',
   options: UI_OPTIONS,
   examples: [
     'plenum ui',

@@ -1,4 +1,4 @@
-/** `plenum ui`: serves the web UI until Ctrl-C, or opens the one that is already running. */
+/** `plenum ui`: serves the web UI until Ctrl-C, or opens an instance that is already running. */
 import { pathToFileURL } from 'node:url'
 import { isUnannounced } from '../../../core/runtime/on-demand.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
@@ -14,7 +14,8 @@ import type { UiFlags } from './options.ts'
 
 export async function ui(flags: UiFlags, screen: Screen): Promise<number> {
   const hub = openHub(flags, screen, 'unchecked')
-  // In a hub made by `init` this may be the first command, and there would be nothing to show.
+  // This may be the first command after `init`. Start the embedded server once, or the web UI would have nothing to
+  // show.
   if (flags.url === undefined && isUnannounced(hub)) await withServerOnDemand(flags, screen, async () => undefined)
   const interruption = watchInterruption()
   try {
@@ -44,7 +45,7 @@ async function serve(
     screen.say(`plenum ui: ${titleOf(hub)}, at ${address}/ui/`)
     if (isLocal && options.port === undefined && address !== DEFAULT_ORIGIN)
       screen.say(
-        `The default port is in use (${DEFAULT_ORIGIN}). Invite links and SSO expect it unless they were given --url.`,
+        `The default port is in use (${DEFAULT_ORIGIN}). Invite links and SSO point to that port unless they were set up with --url.`,
       )
     await open(
       { address, fallback: `${address}/ui/`, handOver: await served.handOver(), alreadyRunning: false },
@@ -65,7 +66,7 @@ function titleOf({ hub, environment }: OpenHub): string {
 
 interface Opening {
   readonly address: string
-  /** What to open without a link. */
+  /** The URL to open if there is no sign-in link. */
   readonly fallback: string
   readonly handOver: HandOver | undefined
   readonly alreadyRunning: boolean
@@ -81,7 +82,7 @@ async function open(
   screen.document({ page: `${address}/ui/`, signInFile: handOver?.file ?? null, link, environments, alreadyRunning })
   if (link !== undefined) return screen.print(link)
   if (flags.url !== undefined)
-    return screen.say('Everyone signs in with their own account; `plenum people` lists them.')
+    return screen.say('Each user signs in with their own account. Run `plenum people` to list the accounts.')
   const target = handOver === undefined ? fallback : pathToFileURL(handOver.file).href
   const isOpen = flags.open && flags.printLink !== true && (await openBrowser(target, screen.io.env))
   if (handOver === undefined)

@@ -5,13 +5,13 @@ export const USES_COMMAND = defineCommand({
   name: 'uses',
   summary: 'Show which DAGs use which connections and variables',
   description:
-    'Lists what DAG code needs, beside what is declared and stored. Runs none of the code, and needs no plenum.yaml. Exit 1 if something is missing.',
-  arguments: { '[id]': 'show each place that uses this id' },
+    'Lists the connections and variables that DAG code uses, and where each is declared or stored. Does not run the code or need a plenum.yaml. Exits with status 1 if an entry is missing.',
+  arguments: { '[id]': 'show every use of this id' },
   options: {
-    '--dags <folder>': "where the code is (default: the hub's folder, else this one)",
-    '--offline': 'do not ask Vault',
+    '--dags <folder>': "folder with the DAG code (default: the hub's folder, or else the current folder)",
+    '--offline': 'do not connect to Vault',
     '--duplicates': {
-      help: 'read the values in Vault, and name credentials that are stored twice',
+      help: 'read the values in Vault and list duplicate credentials',
       conflicts: ['offline'],
     },
   },

@@ -1,4 +1,4 @@
-/** `plenum uses`: a table of all ids, or the places of one. */
+/** `plenum uses`: prints a table of all ids, or every use of one id. */
 import type { Needed } from '../join.ts'
 import { listUses, type UsesOptions } from '../list.ts'
 import { visible } from '../../../base/sensitive/index.ts'
@@ -13,18 +13,18 @@ const STORES = { hub: 'plenum.yaml', vault: 'Vault', environment: 'environment',
 export async function uses(options: UsesOptions, screen: Screen, id: string | undefined): Promise<number> {
   const report = await interruptible((signal) => listUses({ ...options, id, observer: screen, signal }))
   const { entries, duplicates, unchecked } = report
-  if (entries.length === 0) screen.say('no connection or variable is used or defined')
+  if (entries.length === 0) screen.say('no connections or variables are used or defined')
   else screen.print(id === undefined ? overview(entries) : entries.map(places).join('\n\n'))
-  for (const names of duplicates ?? []) screen.print(`\none credential:\n  ${names.map(visible).join('\n  ')}`)
-  if (duplicates?.length === 0) screen.say('no credential is stored under several names')
+  for (const names of duplicates ?? []) screen.print(`\nsame credential:\n  ${names.map(visible).join('\n  ')}`)
+  if (duplicates?.length === 0) screen.say('no duplicate credentials found')
   if (entries.some(({ state }) => state === 'unused'))
     screen.say(
-      "what is unused here may still be read by Airflow's settings, by other code, or by an id built at run time",
+      "entries listed as unused may still be read by Airflow's settings, by other code, or through an id built at run time",
     )
   screen.document(report)
   if (unchecked === undefined) return entries.some(({ state }) => state === 'missing') ? 1 : 0
   const skipped = `which entries have a value in Vault${options.duplicates ? ', and which values are stored twice' : ''}`
-  const hint = `not checked: ${skipped}\n${TRUST_HINT}\n--offline compares the code with the files alone`
+  const hint = `not checked: ${skipped}\n${TRUST_HINT}\npass --offline to compare the code with local files only`
   screen.fail(unchecked, hint, 'address-untrusted')
   return 1
 }

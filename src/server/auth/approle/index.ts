@@ -1,8 +1,8 @@
 /**
- * The auth method `approle`: machines log in with a role-id and a secret-id.
+ * The `approle` auth method: machines log in with a role ID and a secret ID.
  *
- * It issues no token: a login is granted here and made into a token by the pipeline (S19). Secret-ids are stored as
- * HMAC only; tokens are renewed on the terms that the role has by then.
+ * This backend does not issue tokens. It approves a login, and the request pipeline creates the token (S19). Secret IDs
+ * are stored only as HMACs. Token renewal uses the role's current settings.
  */
 import { type Backend, internalError, router } from '../../logical/index.ts'
 import type { Storage } from '../../storage/index.ts'
@@ -15,16 +15,16 @@ import { SecretIdStore } from './secret-id-store.ts'
 import { tidyHandler } from '../tidy.ts'
 
 export interface AppRoleOptions {
-  /** A view of its own. */
+  /** A storage view used only by this mount. */
   readonly storage: Storage
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
   readonly random: (bytes: number) => Buffer
-  /** Effective values of the mount, in seconds. */
+  /** Returns the mount's effective lease TTLs, in seconds. */
   readonly leaseTtl: () => LeaseTtl
-  /** To be asked when one of its tokens is renewed. */
+  /** Used to register the callback that runs when a token from this mount is renewed. */
   readonly tokens: Pick<TokenStore, 'onRenewal'>
-  /** `auth/approle/` */
+  /** The mount path, for example `auth/approle/`. */
   readonly mountPoint: string
 }
 
@@ -43,22 +43,23 @@ export function createAppRole({ storage, now, random, leaseTtl, tokens, mountPoi
 
   return {
     type: 'approle',
-    about: 'Machines log in with a role-id and a secret-id.',
+    about: 'Authenticates machines with a role ID and a secret ID.',
     isUnauthenticated: (path) => path === 'login',
     needsSudo: () => false,
     exists: (path) => roleExists(roles, path),
-    // Of roles that exist: others have nothing to guess, and their number has no bound.
+    // Only existing roles count toward lockout. An unknown role ID has no secret ID to guess, and tracking unknown IDs
+    // would be unbounded.
     aliasOf: (path, data) => (path === 'login' ? roles.byRoleId(roleIdOf(data))?.roleId : undefined),
     handle: router([
       {
         pattern: /login/,
-        about: 'Logs a machine in.',
+        about: 'Logs in with a role ID and a secret ID.',
         fields: LOGIN_FIELDS,
         operations: { update: createLogin(roles, secretIds) },
       },
       {
         pattern: /tidy\/secret-id/,
-        about: 'Takes away secret-ids that have expired, and what belonged to them.',
+        about: 'Removes expired secret IDs and their accessors.',
         fields: {},
         operations: { update: tidy },
       },

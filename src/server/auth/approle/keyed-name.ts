@@ -1,11 +1,11 @@
-/** How a secret-id becomes a storage key that does not give it away: HMAC under its role's key (S27). */
+/** Derives a storage key that does not reveal the secret ID: its HMAC under the role's key (S27). */
 import { createHmac } from 'node:crypto'
 
 export function keyedName(key: Buffer, text: string): string {
   return `h${createHmac('sha256', key).update(text).digest('hex')}`
 }
 
-/** A random UUID, version 4. */
+/** Returns a random version 4 UUID. */
 export function newUuid(random: (bytes: number) => Buffer): string {
   const bytes = Buffer.from(random(16))
   bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x40, 6)

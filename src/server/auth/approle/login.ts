@@ -1,9 +1,9 @@
 /**
- * Logging in with a role-id and a secret-id.
+ * Login with a role ID and a secret ID.
  *
- * Invariant: whatever is wrong with the credentials, the answer is the same text (unknown role-id, unknown, expired or
- * used up secret-id). A login that is refused for where it comes from spends no use. Without limited uses it writes
- * nothing and waits for nothing.
+ * Invariant: all invalid credentials get the same error message (unknown role ID, or an unknown, expired or used-up
+ * secret ID). A login rejected because of its source address does not consume a use. If the secret ID has unlimited
+ * uses, the login is synchronous and writes nothing.
  */
 import { cidrsAllow } from '../../logical/cidr.ts'
 import { stringField } from '../../logical/fields.ts'
@@ -25,8 +25,8 @@ import { checkSubset, type SecretId } from './secret-id.ts'
 import type { FoundSecretId, SecretIdStore } from './secret-id-store.ts'
 
 export const LOGIN_FIELDS: Fields = {
-  role_id: { type: 'string', about: 'Says which role logs in.' },
-  secret_id: { type: 'string', about: 'Proves it, unless the role asks for none.' },
+  role_id: { type: 'string', about: 'The role ID of the role to log in as.' },
+  secret_id: { type: 'string', about: 'A secret ID of the role. Required unless bind_secret_id is false.' },
 }
 
 export function createLogin(
@@ -49,7 +49,7 @@ export function createLogin(
   }
 }
 
-/** Empty when there is none. */
+/** Returns the request's trimmed role ID, or an empty string if it is missing. */
 export function roleIdOf(data: JsonObject): string {
   return (stringField(data, 'role_id') ?? '').trim()
 }

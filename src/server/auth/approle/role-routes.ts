@@ -1,4 +1,4 @@
-/** `role` and `role/:name` with its single settings. */
+/** Routes for `role`, `role/:name` and the role's individual settings. */
 import { isGiven, stringField } from '../../logical/fields.ts'
 import {
   type Field,
@@ -29,11 +29,11 @@ export interface RoleRoutesOptions {
 const KEY_BYTES = 32
 const MAX_NAME = 4096
 
-export const ROLE_NAME: Field = { type: 'string', in: 'path', about: 'The name of the role; its case does not matter.' }
+export const ROLE_NAME: Field = { type: 'string', in: 'path', about: 'The role name (case-insensitive).' }
 
 const ROLE_PATH = new RegExp(`^role/(${NAME})$`)
 
-/** For the existence check: `undefined` for a path that is not a role's. */
+/** Checks whether the role at `path` exists. Returns `undefined` if `path` is not a role path. */
 export function roleExists(roles: RoleStore, path: string): boolean | undefined {
   const name = ROLE_PATH.exec(path)?.[1]
   return name === undefined ? undefined : roles.get(name.toLowerCase()) !== undefined
@@ -50,11 +50,11 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     const creating = request.operation === 'create'
     let warnings: readonly string[] = []
     await roles.change(name, (current) => {
-      // The policy has allowed one of the two; what another request did meanwhile must not turn it into the other.
+      // The ACL check allowed either a create or an update. A concurrent request must not turn one into the other.
       if (!creating && current === undefined) {
         throw new LogicalError('unsupported-path', `role name ${JSON.stringify(name)} doesn't exist`, 'bare')
       }
-      if (creating && current !== undefined) throw invalidRequest('the role was created meanwhile: try again')
+      if (creating && current !== undefined) throw invalidRequest('another request just created this role: try again')
       const base = current ?? newRole(name, random(KEY_BYTES), newUuid(random))
       const changed = changeRole(request.data, base, { creating, lease: leaseTtl() })
       warnings = changed.warnings
@@ -63,7 +63,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     return { kind: 'none', warnings }
   }
 
-  /** Changes a role that must exist; who names another one has the path wrong. */
+  /** Updates an existing role. An unknown role is reported as an unsupported path. */
   async function change(name: string, data: JsonObject): Promise<LogicalResponse> {
     let warnings: readonly string[] = []
     await roles.change(name, (current) => {
@@ -85,7 +85,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
   function settingRoute([path, setting]: readonly [string, Setting]): Route {
     return {
       pattern: new RegExp(`role/(?<role_name>${NAME})/${path}`),
-      about: `One setting of a role: ${setting.missing}. A deletion gives it back its default.`,
+      about: `Reads or sets the role's ${setting.missing} setting. Delete resets it to the default.`,
       fields: { role_name: ROLE_NAME, ...roleFields(setting.fields) },
       operations: {
         read: read(setting.show, setting.warnings),
@@ -106,13 +106,13 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
   return [
     {
       pattern: /role\/?/,
-      about: 'The names of all roles.',
+      about: 'Lists all role names.',
       fields: {},
       operations: { list: () => ({ kind: 'list', keys: roles.all().map(({ name }) => name) }) },
     },
     {
       pattern: new RegExp(`role/(?<role_name>${NAME})`),
-      about: 'A role: what its logins must bring, and what tokens they get.',
+      about: 'Manages a role: its login requirements and token settings.',
       fields: { role_name: ROLE_NAME, ...ROLE_FIELDS },
       operations: {
         read: read(showRole),
@@ -126,7 +126,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     },
     {
       pattern: new RegExp(`role/(?<role_name>${NAME})/role-id`),
-      about: 'The role-id of a role.',
+      about: "Reads or sets a role's role ID.",
       fields: { role_name: ROLE_NAME, ...roleFields(['role_id']) },
       operations: {
         read: read(({ roleId }) => ({ role_id: roleId })),
@@ -146,14 +146,14 @@ function roleFields(names: readonly string[]): Fields {
   return Object.fromEntries(Object.entries(ROLE_FIELDS).filter(([name]) => names.includes(name)))
 }
 
-/** One setting that has a path of its own. */
+/** A role setting that has its own API path. */
 interface Setting {
-  /** Fields of a write that count. */
+  /** The request fields that a write accepts. */
   readonly fields: readonly string[]
-  /** What the refusal of a write without them names. */
+  /** The field name to report when a write includes none of `fields`. */
   readonly missing: string
   readonly show: (role: Role) => JsonObject
-  /** What a delete writes. */
+  /** The default values that a delete restores. */
   readonly reset: JsonObject
   readonly warnings?: readonly string[]
 }
@@ -162,7 +162,7 @@ function shown(role: Role, field: string): JsonObject {
   return { [field]: showRole(role)[field] ?? null }
 }
 
-/** A setting whose path is its field's name with hyphens. */
+/** Builds a setting backed by a single field. Its path is the field name with hyphens. */
 function plain(field: string, reset: number | boolean | []): Setting {
   return { fields: [field], missing: field, show: (role) => shown(role, field), reset: { [field]: reset } }
 }
@@ -174,7 +174,7 @@ const SETTINGS: Readonly<Record<string, Setting>> = {
   'token-num-uses': plain('token_num_uses', 0),
   'token-ttl': plain('token_ttl', 0),
   'token-max-ttl': plain('token_max_ttl', 0),
-  // Refused by `changeRole` once the role exists.
+  // `changeRole` rejects changes to this setting once the role exists.
   'local-secret-ids': plain('local_secret_ids', false),
   policies: {
     fields: ['token_policies', 'policies'],

@@ -1,8 +1,8 @@
 /**
- * The stored roles of one mount, found by name and by role-id.
+ * Stores the roles of one mount, indexed by name and by role ID.
  *
- * Invariant: a role-id belongs to one role. Role and index change in one commit, and changes come one after the other,
- * so what is decided about the old state holds for the new one. The caches follow each commit.
+ * Invariant: each role ID belongs to exactly one role. A role and its index entry change in one commit. Changes are
+ * serialized, so a check of the old state is still valid at commit time. The caches are updated after each commit.
  */
 import { LRUCache } from 'lru-cache'
 import { invalidRequest } from '../../logical/index.ts'
@@ -11,9 +11,12 @@ import { Turns } from '../../../base/concurrency/index.ts'
 import { Salt } from '../../token/index.ts'
 import { decodeRole, encodeRole, type Role } from './role.ts'
 
-/** Roles kept decoded. */
+/** Maximum number of decoded roles to cache. */
 const CACHED = 5000
-/** All changes of a mount's roles wait for each other: they are rare, and two roles must not take one role-id. */
+/**
+ * The single lock key for all role changes in a mount. Changes are rare, and serializing them prevents two roles from
+ * claiming the same role ID.
+ */
 const TURN = 'roles'
 
 export class RoleStore {
@@ -21,7 +24,7 @@ export class RoleStore {
   readonly #random: (bytes: number) => Buffer
   readonly #turns = new Turns()
   readonly #roles = new LRUCache<string, Role>({ max: CACHED })
-  /** From role-id to name. */
+  /** Maps role IDs to role names. */
   readonly #names = new LRUCache<string, string>({ max: CACHED })
   #salt: Salt | undefined
 
@@ -52,7 +55,7 @@ export class RoleStore {
     return this.get(name)
   }
 
-  /** Every role, sorted by name. Reads them all. */
+  /** Reads every role from storage and returns them sorted by name. */
   all(): Role[] {
     const found = this.#storage.list('role/').map((key) => this.#storage.get(`role/${key}`))
     const roles = found.filter((bytes) => bytes !== undefined).map(decodeRole)
@@ -60,8 +63,8 @@ export class RoleStore {
   }
 
   /**
-   * Stores what `decide` makes of the role of that name, `undefined` if there is none.
-   * @throws whatever `decide` throws, and {LogicalError} 400 for a role-id of another role
+   * Calls `decide` with the current role (`undefined` if it does not exist) and stores the result.
+   * @throws whatever `decide` throws, or {LogicalError} 400 if another role already has the role ID
    */
   change(name: string, decide: (current: Role | undefined) => Role): Promise<void> {
     return this.#turns.run(TURN, async () => {
@@ -81,7 +84,7 @@ export class RoleStore {
     })
   }
 
-  /** Resolves with the role that was there. From then on its role-id and secret-ids are unknown. */
+  /** Deletes a role and resolves with it. Its role ID and secret IDs stop working immediately. */
   remove(name: string): Promise<Role | undefined> {
     return this.#turns.run(TURN, async () => {
       const salt = this.salt()
@@ -96,7 +99,7 @@ export class RoleStore {
     })
   }
 
-  /** There is one as soon as there is a role. */
+  /** Returns the mount's salt, which is created with the first role. */
   salt(): Salt | undefined {
     this.#salt ??= Salt.read(this.#storage)
     return this.#salt

@@ -1,4 +1,4 @@
-/** `role/:name/secret-id` and its kin: making, looking up and destroying secret-ids. */
+/** Routes for `role/:name/secret-id` and related paths, which create, look up and destroy secret IDs. */
 import { stringField } from '../../logical/fields.ts'
 import {
   type Field,
@@ -23,9 +23,9 @@ export interface SecretIdRoutesOptions extends RoleRoutesOptions {
 
 const MAX_SECRET_ID = 4096
 
-/** A deletion has no body. */
-const SECRET_ID: Field = { type: 'string', in: 'both', about: 'The secret-id itself.' }
-const ACCESSOR: Field = { type: 'string', in: 'both', about: 'The accessor that was told with the secret-id.' }
+/** Also accepted in the query string, because a DELETE request has no body. */
+const SECRET_ID: Field = { type: 'string', in: 'both', about: 'The secret ID.' }
+const ACCESSOR: Field = { type: 'string', in: 'both', about: 'The accessor that was returned with the secret ID.' }
 
 export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: SecretIdRoutesOptions): Route[] {
   function findRole(parameters: PathParameters, missing: (text: string) => LogicalError): Role {
@@ -46,7 +46,7 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
     }
   }
 
-  /** `undefined` when the role has no such secret-id. */
+  /** Looks up the secret ID in the request. Returns `undefined` if the role has no such secret ID. */
   function findByText(request: LogicalRequest, parameters: PathParameters): FoundSecretId | undefined {
     const text = required(request, 'secret_id')
     return secretIds.find(findRole(parameters, internalError), text)
@@ -71,7 +71,7 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
     const accessor = required(request, 'secret_id_accessor')
     const role = findRole(parameters, internalError)
     const found = secretIds.byAccessor(accessor)
-    // Error texts go to the audit log in clear: this one must not hold the accessor.
+    // Error messages are written to the audit log in plaintext, so this message must not include the accessor.
     if (found === undefined) throw internalError('failed to find accessor entry for secret_id_accessor')
     if (!secretIds.isOf(role, found)) throw new LogicalError('permission-denied', 'invalid secret id accessor', 'bare')
     await secretIds.destroy(found)
@@ -82,7 +82,7 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
   return [
     {
       pattern: below('secret-id/?'),
-      about: 'Makes a secret-id of the role, or lists the accessors of those that there are.',
+      about: 'Generates a secret ID for the role, or lists the accessors of its secret IDs.',
       fields: { role_name: ROLE_NAME, ...SECRET_ID_FIELDS },
       operations: {
         list: async (_, parameters) => ({
@@ -94,10 +94,10 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
     },
     {
       pattern: below('custom-secret-id'),
-      about: 'Takes a text of the caller as a secret-id of the role.',
+      about: 'Registers a caller-supplied secret ID for the role.',
       fields: {
         role_name: ROLE_NAME,
-        secret_id: { type: 'string', about: 'The secret-id, of at most 4096 bytes.' },
+        secret_id: { type: 'string', about: 'The secret ID (at most 4096 bytes).' },
         ...SECRET_ID_FIELDS,
       },
       operations: {
@@ -111,7 +111,7 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
     },
     {
       pattern: below('secret-id/lookup'),
-      about: 'What is known of a secret-id.',
+      about: 'Returns the properties of a secret ID.',
       fields: { role_name: ROLE_NAME, secret_id: SECRET_ID },
       operations: {
         update: (request, parameters) => {
@@ -122,26 +122,26 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
     },
     {
       pattern: below('secret-id/destroy'),
-      about: 'Ends a secret-id.',
+      about: 'Destroys a secret ID.',
       fields: { role_name: ROLE_NAME, secret_id: SECRET_ID },
       operations: { update: destroyByText, delete: destroyByText },
     },
     {
       pattern: below('secret-id-accessor/lookup'),
-      about: 'What is known of the secret-id with this accessor.',
+      about: 'Returns the properties of a secret ID, given its accessor.',
       fields: { role_name: ROLE_NAME, secret_id_accessor: ACCESSOR },
       operations: { update: lookupByAccessor },
     },
     {
       pattern: below('secret-id-accessor/destroy'),
-      about: 'Ends the secret-id with this accessor.',
+      about: 'Destroys a secret ID, given its accessor.',
       fields: { role_name: ROLE_NAME, secret_id_accessor: ACCESSOR },
       operations: { update: destroyByAccessor, delete: destroyByAccessor },
     },
   ]
 }
 
-/** As a login trims it. */
+/** Reads a required field and trims it the same way that login does. */
 function required({ data }: LogicalRequest, field: 'secret_id' | 'secret_id_accessor'): string {
   const text = (stringField(data, field) ?? '').trim()
   if (text === '') throw invalidRequest(`missing ${field}`)

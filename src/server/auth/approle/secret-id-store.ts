@@ -1,8 +1,9 @@
 /**
- * The stored secret-ids of one mount, found by themselves or by their accessor.
+ * Stores the secret IDs of one mount, indexed by value and by accessor.
  *
- * Invariant: secret-id and accessor index change in one commit. Uses are counted one after the other and stored before
- * the login goes on, so no two logins spend the same use (S37). An expired one is as good as absent, tidied or not.
+ * Invariant: a secret ID and its accessor index entry change in one commit. Use counts are updated serially and stored
+ * before the login continues, so two logins cannot consume the same use (S37). An expired secret ID is treated as
+ * absent even before it is tidied.
  */
 import { LRUCache } from 'lru-cache'
 import { internalError } from '../../logical/index.ts'
@@ -13,12 +14,12 @@ import { keyedName } from './keyed-name.ts'
 import type { Role } from './role.ts'
 import { decodeSecretId, encodeSecretId, isExpired, type SecretId } from './secret-id.ts'
 
-/** Secret-ids kept decoded. */
+/** Maximum number of decoded secret IDs to cache. */
 const CACHED = 10_000
-/** Secret-ids of a large removal under way at once. */
+/** Number of secret IDs to delete concurrently in a bulk removal. */
 const PARALLEL = 200
 
-/** A secret-id and the key it is stored at. */
+/** A secret ID and its storage key. */
 export interface FoundSecretId {
   readonly key: string
   readonly secretId: SecretId
@@ -27,7 +28,7 @@ export interface FoundSecretId {
 export interface SecretIdStoreOptions {
   readonly storage: Storage
   readonly now: () => number
-  /** The mount's; there is one as soon as there is a role. */
+  /** Returns the mount's salt, which is created with the first role. */
   readonly salt: () => Salt | undefined
 }
 
@@ -44,13 +45,13 @@ export class SecretIdStore {
     return this.#live(secretIdKey(role.folder, keyedName(role.key, text)))
   }
 
-  /** Whether it is still stored and no longer serves. */
+  /** Returns true if the secret ID is still stored but has expired. */
   hasExpired(role: Role, text: string): boolean {
     const secretId = this.#read(secretIdKey(role.folder, keyedName(role.key, text)))
     return secretId !== undefined && isExpired(secretId, this.#options.now())
   }
 
-  /** Of any role of the mount; whether it is `role`'s is said by `isOf`. */
+  /** Finds a secret ID by accessor across all roles of the mount. Use `isOf` to check which role owns it. */
   byAccessor(accessor: string): FoundSecretId | undefined {
     const index = this.#accessorKey(accessor)
     const rest = index === undefined ? undefined : this.#options.storage.get(index)
@@ -61,7 +62,7 @@ export class SecretIdStore {
     return key.startsWith(folderPrefix(role.folder))
   }
 
-  /** @throws {LogicalError} 500 when the role has it already */
+  /** Stores a new secret ID. @throws {LogicalError} 500 if the role already has this secret ID */
   register(role: Role, text: string, secretId: SecretId): Promise<void> {
     const name = keyedName(role.key, text)
     const key = secretIdKey(role.folder, name)
@@ -77,7 +78,10 @@ export class SecretIdStore {
     })
   }
 
-  /** Spends one use; the last one removes the secret-id. `undefined` when it is gone or none was left. */
+  /**
+   * Consumes one use, and deletes the secret ID after its last use. Returns `undefined` if the secret ID no longer
+   * exists or has no uses left.
+   */
   useOnce(key: string): Promise<SecretId | undefined> {
     return this.#turns.run(key, async () => {
       const secretId = this.#live(key)?.secretId
@@ -95,7 +99,7 @@ export class SecretIdStore {
     return this.#removeIf(key, () => true)
   }
 
-  /** Sorted. Reads all secret-ids of the role. */
+  /** Reads all of the role's secret IDs and returns their accessors, sorted. */
   async accessors({ folder }: Role): Promise<string[]> {
     const found: string[] = []
     for await (const name of namesInSlices(this.#options.storage, folderPrefix(folder))) {
@@ -105,12 +109,12 @@ export class SecretIdStore {
     return sortInSlices(found)
   }
 
-  /** All of a role that is gone. */
+  /** Deletes all secret IDs of a deleted role. */
   removeFolder(folder: string): Promise<void> {
     return this.#removeFrom(folder, () => true)
   }
 
-  /** What has expired, what belongs to no role, what has lost its accessor, and accessors of nothing. */
+  /** Deletes secret IDs that have expired or whose role or accessor is missing, then deletes dangling accessors. */
   async tidy(folders: ReadonlySet<string>): Promise<void> {
     const { storage, now } = this.#options
     for await (const name of namesInSlices(storage, 'secret-id/')) {
@@ -128,17 +132,20 @@ export class SecretIdStore {
     if (gone.length > 0) await storage.commit(gone)
   }
 
-  /** Judged again in its turn: one that was registered anew meanwhile stays. */
-  async #removeFrom(folder: string, goes: (secretId: SecretId) => boolean): Promise<void> {
+  /**
+   * Deletes the matching secret IDs in a folder. Each is checked while holding its lock, so a secret ID that was
+   * re-registered concurrently is not deleted.
+   */
+  async #removeFrom(folder: string, shouldRemove: (secretId: SecretId) => boolean): Promise<void> {
     for (const names of this.#options.storage.pieces(folderPrefix(folder), PARALLEL)) {
-      await Promise.all(names.map((name) => this.#removeIf(secretIdKey(folder, name), goes)))
+      await Promise.all(names.map((name) => this.#removeIf(secretIdKey(folder, name), shouldRemove)))
     }
   }
 
-  #removeIf(key: string, goes: (secretId: SecretId) => boolean): Promise<void> {
+  #removeIf(key: string, shouldRemove: (secretId: SecretId) => boolean): Promise<void> {
     return this.#turns.run(key, async () => {
       const secretId = this.#read(key)
-      if (secretId === undefined || !goes(secretId)) return
+      if (secretId === undefined || !shouldRemove(secretId)) return
       await this.#options.storage.commit([...this.#accessorRemoval(secretId), remove(key)])
       this.#cache.delete(key)
     })

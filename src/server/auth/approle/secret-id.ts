@@ -1,12 +1,12 @@
 /**
- * A secret-id: what is stored of it, how a request for a new one is judged, and how it is shown. Pure.
+ * Secret IDs: the storage format, validation of creation requests, and API representation. Pure.
  *
- *     secret-id/<h + HMAC of the role's name>/<h + HMAC of the secret-id>, both under the role's key
+ *     secret-id/<h + HMAC of the role's name>/<h + HMAC of the secret ID>, both under the role's key
  *         { "version": 1, "accessor", "numUses", "ttl", "creationTime", "expirationTime", "lastUpdatedTime",
- *           "metadata", "cidrs", "tokenCidrs" }       times in unix milliseconds, ttl in seconds, numUses 0: no limit
- *     accessor/<h + HMAC of the accessor under the mount's salt>     the two segments of the key above
+ *           "metadata", "cidrs", "tokenCidrs" }       times in Unix milliseconds, ttl in seconds, numUses 0: no limit
+ *     accessor/<h + HMAC of the accessor under the mount's salt>     the last two segments of the key above
  *
- * The secret-id itself is shown once and stored nowhere.
+ * The secret ID itself is returned once and never stored.
  */
 import { cidrsWithin, parseCidrs } from '../../logical/cidr.ts'
 import { formatInstant, ZERO_INSTANT } from '../../logical/duration.ts'
@@ -19,28 +19,37 @@ export interface SecretId {
   readonly numUses: number
   readonly ttl: number
   readonly creationTime: number
-  /** `null` when it does not expire. */
+  /** `null` if the secret ID does not expire. */
   readonly expirationTime: number | null
   readonly lastUpdatedTime: number
   readonly metadata: Readonly<Record<string, string>>
-  /** Where a login may come from. */
+  /** CIDR blocks that are allowed to log in. */
   readonly cidrs: readonly string[]
-  /** Where the token may be used from; empty: as the role says. */
+  /** CIDR blocks that are allowed to use the token. If empty, the role's setting applies. */
   readonly tokenCidrs: readonly string[]
 }
 
 const VERSION = 1
 
-/** What `planSecretId` reads. */
+/** The request fields that `planSecretId` accepts. */
 export const SECRET_ID_FIELDS: Fields = {
-  metadata: { type: 'string', about: 'Texts by name, as JSON text, that the tokens of its logins carry.' },
-  cidr_list: { type: 'list', about: 'Networks that logins with it must come from, within those of the role.' },
-  token_bound_cidrs: { type: 'list', about: 'Networks that its tokens can be used from, within those of the role.' },
-  num_uses: { type: 'int', about: 'How many logins it is good for; no more than the role says.' },
-  ttl: { type: 'duration', about: 'How long it can be used; no longer than the role says.' },
+  metadata: {
+    type: 'string',
+    about: 'Metadata to attach to tokens issued with this secret ID, as a JSON-encoded object of strings.',
+  },
+  cidr_list: {
+    type: 'list',
+    about: "CIDR blocks allowed to log in with this secret ID. Must be a subset of the role's.",
+  },
+  token_bound_cidrs: {
+    type: 'list',
+    about: "CIDR blocks allowed to use tokens issued with this secret ID. Must be a subset of the role's.",
+  },
+  num_uses: { type: 'int', about: "Number of logins allowed with this secret ID. Cannot exceed the role's limit." },
+  ttl: { type: 'duration', about: "How long this secret ID is valid. Cannot exceed the role's limit." },
 }
 
-/** @throws {LogicalError} 400 for what the role does not allow */
+/** Builds a secret ID record from a request. @throws {LogicalError} 400 if the role does not allow the request */
 export function planSecretId(
   data: JsonObject,
   role: Role,
@@ -71,7 +80,10 @@ export function planSecretId(
   }
 }
 
-/** @throws {LogicalError} 400 when the secret-id's blocks reach beyond the role's, which may have changed since */
+/**
+ * Checks a secret ID's CIDR blocks against the role's, which may have changed since the secret ID was created.
+ * @throws {LogicalError} 400 if they are not a subset of the role's blocks
+ */
 export function checkSubset(own: readonly string[], role: readonly string[]): void {
   if (own.length === 0 || role.length === 0 || cidrsWithin(own, role)) return
   throw invalidRequest(
@@ -79,12 +91,15 @@ export function checkSubset(own: readonly string[], role: readonly string[]): vo
   )
 }
 
-/** 0 is no limit, and so more than any. */
+/** Checks whether `wanted` exceeds `limit`. 0 means unlimited, so it exceeds any finite limit. */
 function isMore(wanted: number, limit: number): boolean {
   return limit > 0 && (wanted === 0 || wanted > limit)
 }
 
-/** A JSON object of strings as text, or `key=value,key=value`. Without a prototype: any key is ordinary data (S55). */
+/**
+ * Parses a JSON object of strings or `key=value,key=value`. The result has no prototype, so every key is treated as
+ * plain data (S55).
+ */
 function parseMetadata(text: string): Record<string, string> {
   const metadata = Object.create(null) as Record<string, string>
   if (text.trim() === '') return metadata
@@ -140,6 +155,6 @@ export function encodeSecretId(secretId: SecretId): Buffer {
 export function decodeSecretId(bytes: Uint8Array): SecretId {
   const { version, ...secretId } = JSON.parse(Buffer.from(bytes).toString('utf8')) as SecretId & { version: number }
   if (version !== VERSION)
-    throw new AppRoleRecordError(`a stored secret-id has format version ${version}, expected ${VERSION}`)
+    throw new AppRoleRecordError(`a stored secret ID has format version ${version}, expected ${VERSION}`)
   return secretId
 }

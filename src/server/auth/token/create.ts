@@ -1,9 +1,9 @@
 /**
- * What a caller may have made: `auth/token/create`, `create-orphan` and `create/:role`.
+ * Validates token creation requests: `auth/token/create`, `create-orphan` and `create/:role`.
  *
- * Pure: the request and the caller's token in, the token to be made out. The checks run in Vault's order and the first
- * that fails answers. A child is never more than its parent unless the caller holds sudo on the path, or a role that
- * the caller may use says so (S39).
+ * Pure: takes the request and the caller's token, and returns the token to create. Checks run in Vault's order, and the
+ * first failure is returned. A child token never has more privileges than its parent, unless the caller has sudo on the
+ * path or uses a token role that allows it (S39).
  */
 import { type Fields, invalidRequest, type JsonObject, type TokenEntry } from '../../logical/index.ts'
 import {
@@ -30,13 +30,13 @@ import type { RoleTokenType, TokenRole } from './role.ts'
 export interface CreationRequest {
   readonly data: JsonObject
   readonly caller: TokenEntry
-  /** Root, or a rule with `sudo` on this path. */
+  /** True if the caller is root or has the `sudo` capability on this path. */
   readonly sudo: boolean
-  /** The whole path: `auth/token/create`. */
+  /** The full request path, for example `auth/token/create`. */
   readonly path: string
-  /** The path itself asks for an orphan. */
+  /** True if the request path is `create-orphan`. */
   readonly orphan: boolean
-  /** Of the path `create/:role`. Default: none. */
+  /** The role name from `create/:role`, if any. */
   readonly roleName?: string
 }
 
@@ -49,35 +49,44 @@ export interface CreationSurroundings {
 
 export interface PlannedCreation {
   readonly token: NewToken
-  /** The name, in lower case, whose entity the token is to carry; `undefined` leaves the token's own. */
+  /** The lowercase alias whose entity the token should get. If `undefined`, `token.entityId` is used. */
   readonly entityAlias: string | undefined
   readonly warnings: readonly string[]
 }
 
-/** What `planCreation` reads. */
+/** The request fields that `planCreation` accepts. */
 export const CREATION_FIELDS: Fields = {
-  id: { type: 'string', about: 'The token itself, chosen by the caller; needs sudo.' },
-  type: { type: 'string', about: '`service` or `batch`.' },
-  policies: { type: 'list', about: 'The policies of the token; those of the caller when none are named.' },
-  meta: { type: 'map', about: 'Texts by name that the token carries, and the audit log with it.' },
-  display_name: { type: 'string', about: 'What the token is called in the audit log.' },
-  num_uses: { type: 'int', about: 'How many requests the token is good for; 0 for any number.' },
-  ttl: { type: 'duration', about: 'How long the token lives; 0 for as long as the mount says.' },
-  lease: { type: 'duration', about: 'The older name of ttl.', deprecated: true },
-  explicit_max_ttl: { type: 'duration', about: 'An age that the token does not outlive; 0 for none.' },
-  period: { type: 'duration', about: 'Makes a periodic token: every renewal gives it this long again; needs sudo.' },
+  id: { type: 'string', about: 'A custom token ID. Requires sudo.' },
+  type: { type: 'string', about: 'The token type: `service` or `batch`.' },
+  policies: { type: 'list', about: "The token's policies. Defaults to the caller's policies." },
+  meta: { type: 'map', about: 'Key-value metadata to attach to the token. Also written to the audit log.' },
+  display_name: { type: 'string', about: "The token's display name in the audit log." },
+  num_uses: { type: 'int', about: 'Number of requests allowed with the token. 0 means unlimited.' },
+  ttl: { type: 'duration', about: "The token's TTL. 0 means the mount's default." },
+  lease: { type: 'duration', about: 'Deprecated: use ttl.', deprecated: true },
+  explicit_max_ttl: {
+    type: 'duration',
+    about: "A hard limit on the token's lifetime, including renewals. 0 means no limit.",
+  },
+  period: {
+    type: 'duration',
+    about: 'Creates a periodic token: each renewal resets its TTL to this value. Requires sudo.',
+  },
   renewable: { type: 'bool', about: 'Whether the token can be renewed.' },
-  no_parent: { type: 'bool', about: 'Makes an orphan; needs sudo.' },
-  no_default_policy: { type: 'bool', about: 'Leaves out the policy `default`.' },
-  entity_alias: { type: 'string', about: 'In whose name the token is made; the role must allow it.' },
+  no_parent: { type: 'bool', about: 'Creates an orphan token. Requires sudo.' },
+  no_default_policy: { type: 'bool', about: 'Omits the `default` policy.' },
+  entity_alias: { type: 'string', about: 'The entity alias to associate with the token. Must be allowed by the role.' },
 }
 
-/** @throws {LogicalError} 400 for everything the caller may not have, or has not put right */
-export function planCreation(request: CreationRequest, surroundings: CreationSurroundings): PlannedCreation {
+/**
+ * Validates a creation request and returns the token to create.
+ * @throws {LogicalError} 400 if the request is invalid or asks for more than the caller is allowed
+ */
+export function planCreation(request: CreationRequest, context: CreationSurroundings): PlannedCreation {
   const { data, caller, sudo } = request
   if (caller.type === 'batch') throw invalidRequest('batch tokens cannot create more tokens')
   if (caller.numUses !== 0) throw invalidRequest('restricted use token cannot generate child tokens')
-  const role = findRole(request, surroundings)
+  const role = findRole(request, context)
   const type = readType(data, role)
   const wantedUses = intField(data, 'num_uses') ?? 0
   if (wantedUses < 0) throw invalidRequest('number of uses cannot be negative')
@@ -93,7 +102,7 @@ export function planCreation(request: CreationRequest, surroundings: CreationSur
     throw invalidRequest('expiring root tokens cannot create non-expiring root tokens')
   }
   const entityAlias = readEntityAlias(stringField(data, 'entity_alias') ?? '', role)
-  const lease = endless ? { seconds: 0, warnings: [] } : leaseOf({ ttl, explicitMaxTtl, period }, surroundings)
+  const lease = endless ? { seconds: 0, warnings: [] } : leaseOf({ ttl, explicitMaxTtl, period }, context)
   const mayRenew = (boolField(data, 'renewable') ?? true) && role?.renewable !== false
   const token: NewToken = {
     type,
@@ -102,7 +111,7 @@ export function planCreation(request: CreationRequest, surroundings: CreationSur
     path: role === undefined || role.pathSuffix === '' ? request.path : `${request.path}/${role.pathSuffix}`,
     meta: stringMapField(data, 'meta') ?? null,
     displayName: displayName(stringField(data, 'display_name') ?? ''),
-    // Uses are counted in the store, where a batch token has no place.
+    // Batch tokens are not stored, so their uses cannot be counted.
     numUses: type === 'batch' ? 0 : lesserLimit(wantedUses, role?.numUses ?? 0),
     ttl: lease.seconds,
     explicitMaxTtl,
@@ -114,11 +123,11 @@ export function planCreation(request: CreationRequest, surroundings: CreationSur
     ...(role === undefined ? {} : { role: role.name }),
     ...(text === undefined ? {} : { text }),
   }
-  const missing = policies.filter((name) => name !== 'root' && !surroundings.policyExists(name))
+  const missing = policies.filter((name) => name !== 'root' && !context.policyExists(name))
   const warnings = [
     ...lesser,
     ...lease.warnings,
-    ...(text === undefined ? [] : ['a token ID that somebody chose is easier to guess than a generated one']),
+    ...(text === undefined ? [] : ['a custom token ID is easier to guess than a generated one']),
     ...missing.map((name) => `Policy ${JSON.stringify(name)} does not exist`),
   ]
   return { token, entityAlias, warnings }
@@ -131,7 +140,7 @@ function findRole({ roleName }: CreationRequest, { roleNamed }: CreationSurround
   return role
 }
 
-/** What the caller's wish becomes under each type of role. */
+/** Maps the requested token type to the effective type, for each role token type. */
 const TYPE_UNDER: Readonly<Record<RoleTokenType, (wanted: string) => string>> = {
   service: () => 'service',
   batch: () => 'batch',
@@ -144,7 +153,8 @@ function readType(data: JsonObject, role: TokenRole | undefined): 'service' | 'b
   const type = role === undefined ? wanted : TYPE_UNDER[role.type](wanted)
   if (type === '' || type === 'service') return 'service'
   if (type !== 'batch') throw invalidRequest("invalid 'token_type' value")
-  // Not `renewable`: Vault's own CLI sends it along with every token. A batch token never is.
+  // `renewable` is not rejected, because the Vault CLI sends it for every token. Batch tokens are never renewable
+  // anyway.
   const refused: readonly (readonly [string, boolean])[] = [
     ['explicit_max_ttl', (signedDurationField(data, 'explicit_max_ttl') ?? 0) !== 0],
     ['num_uses', (intField(data, 'num_uses') ?? 0) !== 0],
@@ -179,7 +189,7 @@ function decidePolicies(data: JsonObject, request: CreationRequest, terms: Polic
     role !== undefined && restrictsPolicies(role)
       ? policiesThroughRole(role, { wanted, ofParent: caller.policies, noDefaultPolicy })
       : policiesOfChild(wanted, request, terms)
-  // From here on nothing is added: these checks look at what the token will hold.
+  // No policies are added after this point, so these checks cover everything that the token will have.
   refuseUnassignable(policies)
   if (isRoot(policies) && !isRoot(caller.policies)) {
     throw invalidRequest('root tokens may not be created without parent token being root')
@@ -196,7 +206,7 @@ function policiesOfChild(
   if (!sudo && wanted.some((name) => !caller.policies.includes(name))) {
     throw invalidRequest('child policies must be subset of parent')
   }
-  // `default` is a policy like any other: who does not hold it cannot give it to a child.
+  // `default` is treated like any other policy: a caller without it cannot grant it to a child token.
   const mayHaveDefault = sudo || caller.policies.includes(DEFAULT)
   const leavesOut = noDefaultPolicy || role?.noDefaultPolicy === true
   return leavesOut || !mayHaveDefault ? wanted : withDefault(wanted)
@@ -225,7 +235,10 @@ function readDurations(data: JsonObject, sudo: boolean): Durations {
   return { ttl, explicitMaxTtl, period }
 }
 
-/** What role and caller both limit is limited by the lesser. Nothing of it holds for batch tokens. */
+/**
+ * Applies the role's limits. If both the role and the caller set a limit, the lower one wins. Does not apply to batch
+ * tokens.
+ */
 function limitByRole(
   wanted: Durations,
   type: 'service' | 'batch',
@@ -234,7 +247,7 @@ function limitByRole(
   if (role === undefined || type === 'batch') return { ...wanted, warnings: [] }
   const explicitMaxTtl = lesserLimit(wanted.explicitMaxTtl, role.explicitMaxTtl)
   const period = lesserLimit(wanted.period, role.period)
-  const told = (what: string, own: number, ofRole: number, used: number): string[] =>
+  const conflictWarning = (what: string, own: number, ofRole: number, used: number): string[] =>
     own === 0 || ofRole === 0
       ? []
       : [`${what} specified both during creation call and in role; using the lesser value of ${used} seconds`]
@@ -243,13 +256,13 @@ function limitByRole(
     explicitMaxTtl,
     period,
     warnings: [
-      ...told('Explicit max TTL', wanted.explicitMaxTtl, role.explicitMaxTtl, explicitMaxTtl),
-      ...told('Period', wanted.period, role.period, period),
+      ...conflictWarning('Explicit max TTL', wanted.explicitMaxTtl, role.explicitMaxTtl, explicitMaxTtl),
+      ...conflictWarning('Period', wanted.period, role.period, period),
     ],
   }
 }
 
-/** Of two limits the one that counts; 0 is none. */
+/** Returns the lower of two limits, where 0 means unlimited. */
 function lesserLimit(a: number, b: number): number {
   return a === 0 || b === 0 ? a + b : Math.min(a, b)
 }

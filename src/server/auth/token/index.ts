@@ -1,8 +1,8 @@
 /**
- * The auth method `token`: making, looking up, renewing and revoking tokens.
+ * The `token` auth method: creates, looks up, renews and revokes tokens.
  *
- * It holds no token: `server/token` does. Which tokens may be made is `create.ts`; the roles by which some callers may
- * have more are `role.ts`.
+ * Tokens are stored by `server/token`, not here. `create.ts` decides which tokens a caller may create, and `role.ts`
+ * defines the token roles that allow some callers more.
  */
 import {
   type Backend,
@@ -28,23 +28,23 @@ import { tidyHandler } from '../tidy.ts'
 
 export interface TokenBackendOptions {
   readonly tokens: TokenStore
-  /** A view of its own, for the roles. */
+  /** A dedicated storage view for token roles. */
   readonly storage: Storage
-  /** To warn of policies that do not exist. */
+  /** Used to warn about policies that do not exist. */
   readonly policies: { get(name: string): unknown }
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
-  /** Effective values of the mount, in seconds. */
+  /** Returns the mount's effective lease TTLs, in seconds. */
   readonly leaseTtl: () => LeaseTtl
-  /** The id of the entity of a name at this mount, made now if the name is new. */
+  /** Returns the entity ID for an alias on this mount, and creates the entity if the alias is new. */
   readonly entityOf: (alias: string) => string | Promise<string>
 }
 
 const MOUNT_POINT = 'auth/token/'
 
-const TOKEN: Field = { type: 'string', about: 'The token that is meant.' }
-const ACCESSOR: Field = { type: 'string', about: 'The accessor of the token that is meant.' }
-const INCREMENT: Field = { type: 'duration', about: 'How much longer it is to live from now on.' }
+const TOKEN: Field = { type: 'string', about: 'The token to operate on.' }
+const ACCESSOR: Field = { type: 'string', about: 'The accessor of the token to operate on.' }
+const INCREMENT: Field = { type: 'duration', about: 'The requested new TTL, counted from now.' }
 
 const NEEDS_SUDO = /^(?:revoke-orphan|accessors|tidy)(?:\/.*)?$/
 
@@ -68,14 +68,14 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
     how: { orphan: boolean; roleName?: string },
   ): Promise<LogicalResponse> {
     const path = request.mountPoint + request.path
-    const surroundings = {
+    const context = {
       policyExists: (name: string) => policies.get(name) !== undefined,
       roleNamed: (name: string) => roles.get(name),
       leaseTtl: leaseTtl(),
       now: now(),
     }
     const { data, sudo } = request
-    const planned = planCreation({ data, caller: callerOf(request), sudo, path, ...how }, surroundings)
+    const planned = planCreation({ data, caller: callerOf(request), sudo, path, ...how }, context)
     const { entityAlias } = planned
     const entityId = entityAlias === undefined ? planned.token.entityId : await entityOf(entityAlias)
     const { token, entry } = await tokens.create({ ...planned.token, entityId })
@@ -121,26 +121,26 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
 
   return {
     type: 'token',
-    about: 'Tokens: making, looking up, renewing and revoking them.',
+    about: 'Creates, looks up, renews and revokes tokens.',
     isUnauthenticated: () => false,
     needsSudo: (path) => NEEDS_SUDO.test(path),
     exists: (path) => tokenRoleExists(roles, path),
     handle: router([
       {
         pattern: /create/,
-        about: 'Makes a child of the token that asks.',
+        about: 'Creates a child of the calling token.',
         fields: CREATION_FIELDS,
         operations: { update: (request) => create(request, { orphan: false }) },
       },
       {
         pattern: /create-orphan/,
-        about: 'Makes a token without a parent.',
+        about: 'Creates an orphan token (a token with no parent).',
         fields: CREATION_FIELDS,
         operations: { update: (request) => create(request, { orphan: true }) },
       },
       {
         pattern: new RegExp(`create/(?<role_name>${NAME})`),
-        about: 'Makes a token on the terms of a role.',
+        about: 'Creates a token using the settings of a token role.',
         fields: { role_name: ROLE_NAME, ...CREATION_FIELDS },
         operations: {
           update: (request, { role_name: name = '' }) => create(request, { orphan: false, roleName: name }),
@@ -149,19 +149,19 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
       ...tokenRoleRoutes(roles, leaseTtl),
       {
         pattern: /lookup/,
-        about: 'What is known of a token.',
+        about: 'Returns the properties of a token.',
         fields: { token: { ...TOKEN, in: 'both' } },
         operations: { read: lookup, update: lookup },
       },
       {
         pattern: /lookup-self/,
-        about: 'What is known of the token that asks.',
+        about: 'Returns the properties of the calling token.',
         fields: {},
         operations: { read: lookupSelf, update: lookupSelf },
       },
       {
         pattern: /lookup-accessor/,
-        about: 'What is known of the token with this accessor, but for the token itself.',
+        about: 'Returns the properties of a token, given its accessor. The token ID is omitted.',
         fields: { accessor: ACCESSOR },
         operations: {
           update: (request) => ({ kind: 'data', data: lookupData(byAccessor(request), '', now()) }),
@@ -169,7 +169,7 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
       },
       {
         pattern: /renew/,
-        about: 'Lets a token live longer.',
+        about: 'Renews a token.',
         fields: { token: TOKEN, increment: INCREMENT },
         operations: {
           update: (request) => {
@@ -182,49 +182,49 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
       },
       {
         pattern: /renew-self/,
-        about: 'Lets the token that asks live longer.',
+        about: 'Renews the calling token.',
         fields: { increment: INCREMENT },
         operations: { update: (request) => renew(callerOf(request), request, request.clientToken) },
       },
       {
         pattern: /renew-accessor/,
-        about: 'Lets the token with this accessor live longer.',
+        about: 'Renews a token, given its accessor.',
         fields: { accessor: ACCESSOR, increment: INCREMENT },
         operations: { update: (request) => renew(byAccessor(request), request, '') },
       },
       {
         pattern: /revoke/,
-        about: 'Ends a token and all its children.',
+        about: 'Revokes a token and all its children.',
         fields: { token: TOKEN },
         operations: { update: (request) => revoke(tokens.lookup(tokenField(request))) },
       },
       {
         pattern: /revoke-self/,
-        about: 'Ends the token that asks, and all its children.',
+        about: 'Revokes the calling token and all its children.',
         fields: {},
         operations: { update: (request) => revoke(callerOf(request)) },
       },
       {
         pattern: /revoke-accessor/,
-        about: 'Ends the token with this accessor, and all its children.',
+        about: 'Revokes a token and all its children, given its accessor.',
         fields: { accessor: ACCESSOR },
         operations: { update: (request) => revoke(byAccessor(request)) },
       },
       {
         pattern: /revoke-orphan/,
-        about: 'Ends a token alone; its children become orphans.',
+        about: 'Revokes a token and orphans its children.',
         fields: { token: TOKEN },
         operations: { update: revokeOrphan },
       },
       {
         pattern: /accessors\/?/,
-        about: 'The accessors of all tokens.',
+        about: 'Lists the accessors of all tokens.',
         fields: {},
         operations: { list: async () => ({ kind: 'list', keys: await tokens.accessors() }) },
       },
       {
         pattern: /tidy/,
-        about: 'Takes away what tokens that are gone have left behind.',
+        about: 'Cleans up records left by expired or revoked tokens.',
         fields: {},
         operations: { update: tidy },
       },

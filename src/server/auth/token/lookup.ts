@@ -1,8 +1,8 @@
-/** A token as the lookup endpoints show it. Pure. */
+/** Builds the response data of the token lookup endpoints. Pure. */
 import { formatInstant } from '../../logical/duration.ts'
 import type { JsonObject, TokenEntry } from '../../logical/index.ts'
 
-/** `shown` is the token itself, or empty where the endpoint must not show it. */
+/** `shown` is the token ID to return, or an empty string if the endpoint must not reveal it. */
 export function lookupData(entry: TokenEntry, shown: string, now: number): JsonObject {
   const { meta, expireTime } = entry
   return {
@@ -21,7 +21,7 @@ export function lookupData(entry: TokenEntry, shown: string, now: number): JsonO
     explicit_max_ttl: entry.explicitMaxTtl,
     entity_id: entry.entityId,
     type: entry.type,
-    // What does not expire has no lease to tell of.
+    // A token that never expires has no lease, so the lease fields are omitted.
     ...(expireTime === null ? {} : { issue_time: formatInstant(entry.creationTime), renewable: entry.renewable }),
     ...(entry.lastRenewal === null
       ? {}

@@ -1,14 +1,14 @@
 /**
- * The policies that a token role lets a caller have. Pure.
+ * Determines which policies a token created through a token role may have. Pure.
  *
- * Invariant: a role that lists policies decides alone: its lists replace the rule that a child's policies are a subset
- * of its parent's. Whether the result may hold `root` is not decided here: `create.ts` looks at what comes out.
+ * Invariant: if a role lists policies, its lists replace the rule that a child's policies must be a subset of its
+ * parent's. `create.ts` separately checks whether the result may include `root`.
  */
 import { invalidRequest } from '../../logical/index.ts'
 import { DEFAULT, sanitizePolicies, withDefault } from '../../token/index.ts'
 import type { TokenRole } from './role.ts'
 
-/** Whether the role has a word on policies; without one it changes nothing about who may have which. */
+/** Checks whether the role allows or disallows any policies. If not, the normal policy rules apply. */
 export function restrictsPolicies(role: TokenRole): boolean {
   return [role.allowedPolicies, role.allowedPoliciesGlob, role.disallowedPolicies, role.disallowedPoliciesGlob].some(
     (list) => list.length > 0,
@@ -16,14 +16,17 @@ export function restrictsPolicies(role: TokenRole): boolean {
 }
 
 export interface WantedPolicies {
-  /** Sanitized; empty when the caller names none. */
+  /** The requested policies, sanitized. Empty if the caller specified none. */
   readonly wanted: readonly string[]
   readonly ofParent: readonly string[]
-  /** The caller wants no `default`. */
+  /** True if the caller asked to omit the `default` policy. */
   readonly noDefaultPolicy: boolean
 }
 
-/** @throws {LogicalError} 400 for a policy that the role does not give */
+/**
+ * Returns the policies for a token created through `role`.
+ * @throws {LogicalError} 400 if the role does not allow one of the policies
+ */
 export function policiesThroughRole(role: TokenRole, { wanted, ofParent, noDefaultPolicy }: WantedPolicies): string[] {
   const addsDefault = !noDefaultPolicy && !role.noDefaultPolicy && !isDisallowed(role, DEFAULT)
   const complete = (names: readonly string[]): string[] => (addsDefault ? withDefault(names) : sanitizePolicies(names))
@@ -63,7 +66,10 @@ export function matchesAny(globs: readonly string[], text: string): boolean {
   return globs.some((glob) => matches(glob, text))
 }
 
-/** `*` stands for any characters, also none, anywhere and as often as one likes. Linear in the text's length. */
+/**
+ * Matches `text` against a glob in linear time. `*` matches zero or more characters and may appear anywhere, any number
+ * of times.
+ */
 function matches(glob: string, text: string): boolean {
   const [first = '', ...rest] = glob.split('*')
   const last = rest.pop()
@@ -78,7 +84,7 @@ function matches(glob: string, text: string): boolean {
   return text.length - last.length >= from && text.endsWith(last)
 }
 
-/** As Go prints a list of strings: `["a" "b"]`. */
+/** Formats a list of strings the way Go does: `["a" "b"]`. */
 function quoted(names: readonly string[]): string {
   return `[${names.map((name) => JSON.stringify(name)).join(' ')}]`
 }

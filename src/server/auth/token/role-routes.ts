@@ -1,4 +1,4 @@
-/** `roles` and `roles/:name`. Making tokens with a role is `create.ts`. */
+/** Routes for `roles` and `roles/:name`. See `create.ts` for creating tokens with a role. */
 import {
   type Field,
   invalidRequest,
@@ -16,13 +16,13 @@ export const ROLE_NAME: Field = { type: 'string', in: 'path', about: 'The name o
 
 const ROLE_PATH = new RegExp(`^roles/(${NAME})$`)
 
-/** For the existence check: `undefined` for a path that is not a role's. */
+/** Checks whether the role at `path` exists. Returns `undefined` if `path` is not a role path. */
 export function tokenRoleExists(roles: TokenRoleStore, path: string): boolean | undefined {
   const name = ROLE_PATH.exec(path)?.[1]
   return name === undefined ? undefined : roles.get(name) !== undefined
 }
 
-/** `leaseTtl` gives the effective values of the mount. */
+/** `leaseTtl` returns the mount's effective lease TTLs. */
 export function tokenRoleRoutes(roles: TokenRoleStore, leaseTtl: () => LeaseTtl): Route[] {
   async function write(
     { data, operation }: LogicalRequest,
@@ -30,12 +30,12 @@ export function tokenRoleRoutes(roles: TokenRoleStore, leaseTtl: () => LeaseTtl)
   ): Promise<LogicalResponse> {
     let warnings: readonly string[] = []
     await roles.change(name, (current) => {
-      // The policy has allowed one of the two; what another request did meanwhile must not turn it into the other.
+      // The ACL check allowed either a create or an update. A concurrent request must not turn one into the other.
       if (operation === 'create' && current !== undefined) {
-        throw invalidRequest('the role was created meanwhile: try again')
+        throw invalidRequest('another request just created this role: try again')
       }
       if (operation === 'update' && current === undefined) {
-        throw invalidRequest('the role was deleted meanwhile: try again')
+        throw invalidRequest('another request just deleted this role: try again')
       }
       const changed = changeTokenRole(data, current ?? newTokenRole(name), leaseTtl())
       warnings = changed.warnings
@@ -47,13 +47,13 @@ export function tokenRoleRoutes(roles: TokenRoleStore, leaseTtl: () => LeaseTtl)
   return [
     {
       pattern: /roles\/?/,
-      about: 'The names of all roles.',
+      about: 'Lists all role names.',
       fields: {},
       operations: { list: () => ({ kind: 'list', keys: roles.names() }) },
     },
     {
       pattern: new RegExp(`roles/(?<role_name>${NAME})`),
-      about: 'A role: on what terms tokens are made with it.',
+      about: 'Manages a token role: the settings for tokens created with it.',
       fields: { role_name: ROLE_NAME, ...TOKEN_ROLE_FIELDS },
       operations: {
         read: (_, { role_name: name = '' }) => {

@@ -1,15 +1,15 @@
 /**
- * The stored token roles.
+ * Stores token roles.
  *
- * Invariant: changes of a role come one after the other, so what is decided about the old state holds for the new one.
- * The cache follows each commit. A role's name is part of its key: the barrier hides it.
+ * Invariant: changes to a role are serialized, so a check of the old state is still valid at commit time. The cache is
+ * updated after each commit. The role name can be part of the storage key because the barrier encrypts paths.
  */
 import { LRUCache } from 'lru-cache'
 import { Turns } from '../../../base/concurrency/index.ts'
 import type { Storage } from '../../storage/index.ts'
 import { decodeTokenRole, encodeTokenRole, type TokenRole } from './role.ts'
 
-/** Roles kept decoded. */
+/** Maximum number of decoded roles to cache. */
 const CACHED = 1000
 
 export class TokenRoleStore {
@@ -17,7 +17,7 @@ export class TokenRoleStore {
   readonly #turns = new Turns()
   readonly #roles = new LRUCache<string, TokenRole>({ max: CACHED })
 
-  /** `storage`: a view of its own. */
+  /** `storage` must be a view used only by this store. */
   constructor(storage: Storage) {
     this.#storage = storage
   }
@@ -32,12 +32,15 @@ export class TokenRoleStore {
     return role
   }
 
-  /** Sorted. */
+  /** Returns all role names, sorted. */
   names(): string[] {
     return this.#storage.list('role/').sort()
   }
 
-  /** Stores what `decide` makes of the role of that name, `undefined` if there is none. @throws whatever `decide` throws */
+  /**
+   * Calls `decide` with the current role (`undefined` if it does not exist) and stores the result.
+   * @throws whatever `decide` throws
+   */
   change(name: string, decide: (current: TokenRole | undefined) => TokenRole): Promise<void> {
     return this.#turns.run(name, async () => {
       const after = decide(this.get(name))
@@ -46,7 +49,7 @@ export class TokenRoleStore {
     })
   }
 
-  /** Nothing happens when there is none. Tokens made with it live on, but can no longer be renewed. */
+  /** Deletes the role if it exists. Tokens created with it stay valid but can no longer be renewed. */
   remove(name: string): Promise<void> {
     return this.#turns.run(name, async () => {
       await this.#storage.commit([{ kind: 'delete', key: roleKey(name) }])

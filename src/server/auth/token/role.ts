@@ -1,30 +1,30 @@
 /**
- * A token role: what it is, how it is stored, how requests change it and how it is shown. Pure.
+ * Token roles: the type, storage format, updates from requests, and API representation. Pure.
  *
  *     role/<name>   { "version": 1, "name", "allowedPolicies", "disallowedPolicies", "allowedPoliciesGlob",
  *                     "disallowedPoliciesGlob", "allowedEntityAliases", "orphan", "renewable", "pathSuffix", "period",
  *                     "explicitMaxTtl", "boundCidrs", "noDefaultPolicy", "numUses", "type",
  *                     "deprecated": { "period", "explicitMaxTtl", "boundCidrs" } }
  *
- * Policies and globs are kept trimmed and in lower case, as tokens carry them (S3). What a role lets a caller have is
- * `role-policies.ts`.
+ * Policies and globs are stored trimmed and lowercased, as they are on tokens (S3). See `role-policies.ts` for the
+ * policies that a role allows.
  */
 import { parseCidrs } from '../../logical/cidr.ts'
 import { boolField, durationField, intField, isGiven, stringField, stringListField } from '../../logical/fields.ts'
 import { type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
 import { type LeaseTtl, sanitizePolicies } from '../../token/index.ts'
 
-/** `default-…`: what the caller gets who asks for no type. */
+/** The `default-…` types apply only if the caller does not request a token type. */
 export type RoleTokenType = 'service' | 'batch' | 'default-service' | 'default-batch'
 
-/** Durations in seconds; 0: the role says nothing. */
+/** A token role. Durations are in seconds, and 0 means not set. */
 export interface TokenRole {
   readonly name: string
   readonly allowedPolicies: readonly string[]
   readonly disallowedPolicies: readonly string[]
   readonly allowedPoliciesGlob: readonly string[]
   readonly disallowedPoliciesGlob: readonly string[]
-  /** Globs, in lower case. */
+  /** Lowercase glob patterns. */
   readonly allowedEntityAliases: readonly string[]
   readonly orphan: boolean
   readonly renewable: boolean
@@ -33,43 +33,49 @@ export interface TokenRole {
   readonly explicitMaxTtl: number
   readonly boundCidrs: readonly string[]
   readonly noDefaultPolicy: boolean
-  /** 0: no limit. */
+  /** 0 means unlimited. */
   readonly numUses: number
   readonly type: RoleTokenType
-  /** Whether the setting was made under its old name, which then shows it too. */
+  /** Records which settings were set by their deprecated names. Reads then return those names too. */
   readonly deprecated: { readonly period: boolean; readonly explicitMaxTtl: boolean; readonly boundCidrs: boolean }
 }
 
 const VERSION = 1
 const TYPES: readonly RoleTokenType[] = ['service', 'batch', 'default-service', 'default-batch']
 
-/** What `changeTokenRole` reads. */
+/** The request fields that `changeTokenRole` accepts. */
 export const TOKEN_ROLE_FIELDS: Fields = {
   allowed_policies: {
     type: 'list',
-    about: 'Policies that a token made with the role can have, whatever the caller has.',
+    about: "Policies that tokens created with this role may have, regardless of the caller's own policies.",
   },
-  disallowed_policies: { type: 'list', about: 'Policies that no token made with the role has.' },
-  allowed_policies_glob: { type: 'list', about: 'As allowed_policies, with patterns that end or begin with `*`.' },
+  disallowed_policies: { type: 'list', about: 'Policies that tokens created with this role must not have.' },
+  allowed_policies_glob: { type: 'list', about: 'Like allowed_policies, but accepts glob patterns with `*`.' },
   disallowed_policies_glob: {
     type: 'list',
-    about: 'As disallowed_policies, with patterns that end or begin with `*`.',
+    about: 'Like disallowed_policies, but accepts glob patterns with `*`.',
   },
-  allowed_entity_aliases: { type: 'list', about: 'Names, or patterns of them, that a token can be made in.' },
-  orphan: { type: 'bool', about: 'Whether tokens are made without a parent.' },
+  allowed_entity_aliases: { type: 'list', about: 'Entity aliases, or glob patterns, that tokens may be created for.' },
+  orphan: { type: 'bool', about: 'Whether tokens are created without a parent.' },
   renewable: { type: 'bool', about: 'Whether tokens can be renewed.' },
-  path_suffix: { type: 'string', about: 'Follows the path that made a token, to revoke by it.' },
-  token_period: { type: 'duration', about: 'Makes periodic tokens: every renewal gives them this long again.' },
-  period: { type: 'duration', about: 'The older name of token_period.', deprecated: true },
-  token_explicit_max_ttl: { type: 'duration', about: 'An age that no token outlives; 0 for none.' },
-  explicit_max_ttl: { type: 'duration', about: 'The older name of token_explicit_max_ttl.', deprecated: true },
-  token_bound_cidrs: { type: 'list', about: 'Networks that tokens can be used from.' },
-  bound_cidrs: { type: 'list', about: 'The older name of token_bound_cidrs.', deprecated: true },
-  token_no_default_policy: { type: 'bool', about: 'Whether tokens are made without the policy `default`.' },
-  token_num_uses: { type: 'int', about: 'How many requests a token is good for; 0 for any number.' },
+  path_suffix: {
+    type: 'string',
+    about: "A suffix added to each token's creation path, so that the tokens can be revoked by prefix.",
+  },
+  token_period: { type: 'duration', about: 'Creates periodic tokens: each renewal resets the TTL to this value.' },
+  period: { type: 'duration', about: 'Deprecated: use token_period.', deprecated: true },
+  token_explicit_max_ttl: {
+    type: 'duration',
+    about: 'A hard limit on token lifetime, including renewals. 0 means no limit.',
+  },
+  explicit_max_ttl: { type: 'duration', about: 'Deprecated: use token_explicit_max_ttl.', deprecated: true },
+  token_bound_cidrs: { type: 'list', about: 'CIDR blocks that are allowed to use the tokens.' },
+  bound_cidrs: { type: 'list', about: 'Deprecated: use token_bound_cidrs.', deprecated: true },
+  token_no_default_policy: { type: 'bool', about: 'Whether tokens are created without the `default` policy.' },
+  token_num_uses: { type: 'int', about: 'Number of requests allowed per token. 0 means unlimited.' },
   token_type: {
     type: 'string',
-    about: 'The type of the tokens, or with `default-` before it the one for who asks for none.',
+    about: 'The token type. With the `default-` prefix, it applies only if the caller does not request a type.',
   },
 }
 
@@ -102,8 +108,8 @@ export interface ChangedTokenRole {
 }
 
 /**
- * Absent fields keep their value. `mount` holds the effective lease TTLs.
- * @throws {LogicalError} 400 for each setting or combination that cannot be
+ * Applies a request to a role. Omitted fields keep their current values. `mount` has the effective lease TTLs.
+ * @throws {LogicalError} 400 for an invalid setting or combination of settings
  */
 export function changeTokenRole(data: JsonObject, current: TokenRole, mount: LeaseTtl): ChangedTokenRole {
   const period = renamed(data, 'period')
@@ -143,7 +149,7 @@ export function changeTokenRole(data: JsonObject, current: TokenRole, mount: Lea
   return { role, warnings }
 }
 
-/** As a read of the role shows it: what is not set is left out where Vault leaves it out. */
+/** Returns the role's API representation. Unset fields are omitted wherever Vault omits them. */
 export function showTokenRole(role: TokenRole): JsonObject {
   const { deprecated, boundCidrs, allowedEntityAliases } = role
   const bound = boundCidrs.length > 0
@@ -173,7 +179,7 @@ export function encodeTokenRole(role: TokenRole): Buffer {
   return Buffer.from(JSON.stringify({ version: VERSION, ...role }))
 }
 
-/** @throws {TokenRoleRecordError} for another format than this version's */
+/** @throws {TokenRoleRecordError} if the record has an unsupported format version */
 export function decodeTokenRole(bytes: Uint8Array): TokenRole {
   const { version, ...role } = JSON.parse(Buffer.from(bytes).toString('utf8')) as TokenRole & { version: number }
   if (version !== VERSION)
@@ -181,20 +187,20 @@ export function decodeTokenRole(bytes: Uint8Array): TokenRole {
   return role
 }
 
-/** What lies in the store cannot be read as a token role. Nothing is guessed: the request fails. */
+/** A stored token role cannot be decoded. The request fails instead of guessing. */
 export class TokenRoleRecordError extends Error {
   readonly code = 'token-role-record'
 }
 
 interface Renamed {
-  /** The field that counts. */
+  /** The request field to read the value from. */
   readonly field: string
-  /** Whether the old name set it; `undefined` when neither did. */
+  /** True if the deprecated name was used, false if the new name was, and `undefined` if neither was. */
   readonly deprecated: boolean | undefined
   readonly warnings: readonly string[]
 }
 
-/** A setting that is now called `token_<old>`; the new name wins. */
+/** Resolves a setting that was renamed from `<old>` to `token_<old>`. The new name takes precedence. */
 function renamed(data: JsonObject, old: string): Renamed {
   const field = `token_${old}`
   if (!isGiven(data, old)) return { field, deprecated: isGiven(data, field) ? false : undefined, warnings: [] }

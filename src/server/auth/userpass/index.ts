@@ -1,8 +1,8 @@
 /**
- * The auth method `userpass`: people log in with a name and a password.
+ * The `userpass` auth method: users log in with a username and a password.
  *
- * It issues no token: a login is granted here and made into a token by the pipeline (S19), which also counts failures
- * (`auth/lockout.ts`). Passwords are stored as scrypt hashes only; names are in lower case everywhere (S2).
+ * This backend does not issue tokens. It approves a login, and the request pipeline creates the token (S19) and counts
+ * failures (`auth/lockout.ts`). Passwords are stored only as scrypt hashes. Usernames are always lowercased (S2).
  */
 import { type Backend, internalError, invalidRequest, NAME, router } from '../../logical/index.ts'
 import type { Storage } from '../../storage/index.ts'
@@ -13,16 +13,16 @@ import { userExists, USERNAME, userRoutes } from './user-routes.ts'
 import { UserStore } from './user-store.ts'
 
 export interface UserpassOptions {
-  /** A view of its own. */
+  /** A storage view used only by this mount. */
   readonly storage: Storage
   readonly random: (bytes: number) => Buffer
-  /** Effective values of the mount, in seconds. */
+  /** Returns the mount's effective lease TTLs, in seconds. */
   readonly leaseTtl: () => LeaseTtl
-  /** To be asked when one of its tokens is renewed. */
+  /** Used to register the callback that runs when a token from this mount is renewed. */
   readonly tokens: Pick<TokenStore, 'onRenewal'>
-  /** `auth/userpass/` */
+  /** The mount path, for example `auth/userpass/`. */
   readonly mountPoint: string
-  /** Of new hashes. Default: `PASSWORD_COST`. */
+  /** The scrypt cost for new hashes. Default: `PASSWORD_COST`. */
   readonly cost?: PasswordCost
 }
 
@@ -42,7 +42,7 @@ export function createUserpass(options: UserpassOptions): Backend {
 
   return {
     type: 'userpass',
-    about: 'People log in with a name and a password.',
+    about: 'Authenticates users with a username and a password.',
     isUnauthenticated: (path) => path.startsWith('login/'),
     needsSudo: () => false,
     exists: (path) => userExists(users, path),
@@ -50,8 +50,8 @@ export function createUserpass(options: UserpassOptions): Backend {
     handle: router([
       {
         pattern: new RegExp(`login/(?<username>${NAME})`),
-        about: 'Logs a user in.',
-        fields: { username: USERNAME, password: { type: 'string', about: 'The password of the user.' } },
+        about: 'Logs in with a username and a password.',
+        fields: { username: USERNAME, password: { type: 'string', about: "The user's password." } },
         operations: { update: createLogin(users, cost) },
       },
       ...userRoutes({ users, random, cost }),
@@ -59,7 +59,7 @@ export function createUserpass(options: UserpassOptions): Backend {
   }
 }
 
-/** `default` comes and goes by other rules. */
+/** Compares two policy lists. Ignores `default`, which is added or removed by separate rules. */
 function samePolicies(a: readonly string[], b: readonly string[]): boolean {
   const text = (policies: readonly string[]): string =>
     sanitizePolicies(policies.filter((policy) => policy !== 'default')).join()

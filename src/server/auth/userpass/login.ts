@@ -1,8 +1,8 @@
 /**
- * Logging in with a name and a password.
+ * Login with a username and a password.
  *
- * Invariant: for an unknown name the same work is done and the same is said as for a wrong password (S1). Where the
- * request comes from is looked at after the password, so that it tells nothing about who exists.
+ * Invariant: an unknown username takes the same work and gets the same error as a wrong password (S1). The source
+ * address is checked after the password, so that check cannot reveal which users exist.
  */
 import { cidrsAllow } from '../../logical/cidr.ts'
 import { stringField } from '../../logical/fields.ts'

@@ -1,15 +1,15 @@
 /**
- * How a password is kept and compared: scrypt, which costs memory as well as time, with a salt of each.
+ * Hashes and verifies passwords with scrypt (which is memory-hard) and a per-password salt.
  *
- * Invariant: comparing costs the same whether there is such a user or not (S1), and no two bytes are compared sooner
- * than others. A record carries the cost it was made at, so that the cost can be raised without breaking old ones.
+ * Invariant: verification costs the same whether or not the user exists (S1), and hashes are compared in constant time.
+ * Each record stores its own cost parameters, so the cost can be raised without breaking existing hashes.
  *
- * Vault keeps bcrypt hashes. Node has no bcrypt; such a hash can therefore not be brought here.
+ * Vault stores bcrypt hashes. They cannot be imported, because Node has no bcrypt.
  */
 import { scrypt, timingSafeEqual } from 'node:crypto'
 import { Turns } from '../../../base/concurrency/index.ts'
 
-/** Of scrypt: `n` a power of two; it needs 128 * n * r bytes. */
+/** scrypt cost parameters. `n` must be a power of two. Hashing needs 128 * n * r bytes of memory. */
 export interface PasswordCost {
   readonly n: number
   readonly r: number
@@ -21,15 +21,15 @@ export interface HashedPassword extends PasswordCost {
   readonly hash: Buffer
 }
 
-/** 32 MiB, and about two times the work of the bcrypt that Vault uses (cost 10). */
+/** Uses 32 MiB and takes about twice the work of Vault's bcrypt (cost 10). */
 export const PASSWORD_COST: PasswordCost = { n: 32_768, r: 8, p: 1 }
 
 const SALT_BYTES = 16
 const HASH_BYTES = 32
 
 /**
- * The worker threads that hash also write the store and the audit log: logins may keep two of Node's four busy, however
- * many there are. Of the process, as the threads are.
+ * Maximum number of concurrent hashes. Node's four worker threads also write the store and the audit log, so logins may
+ * occupy only two of them. The limit is process-wide, like the thread pool.
  */
 const LANES = 2
 const turns = new Turns()
@@ -45,7 +45,7 @@ export async function hashPassword(
   return { n, r, p, salt, hash: await derive(password, salt, cost) }
 }
 
-/** `undefined` for a user that does not exist: then the same work is done, and the answer is no. */
+/** Verifies a password. If the user does not exist (`stored` is `undefined`), does the same work and returns false. */
 export async function passwordMatches(
   password: string,
   stored: HashedPassword | undefined,

@@ -1,4 +1,4 @@
-/** `users`, `users/:name` and its password and policies. */
+/** Routes for `users`, `users/:name`, and a user's password and policies. */
 import { isGiven, stringField } from '../../logical/fields.ts'
 import {
   internalError,
@@ -22,20 +22,22 @@ export interface UserRoutesOptions {
   readonly cost: PasswordCost
 }
 
-/** What bcrypt, and so Vault, takes. More is refused, so that a password here is one there. */
+/**
+ * The limit of bcrypt, and therefore of Vault. Enforcing it here ensures that every password is also valid in Vault.
+ */
 const MAX_PASSWORD_BYTES = 72
 
 export const USERNAME: Field = {
   type: 'string',
   in: 'path',
-  about: 'The name to log in with; its case does not matter.',
+  about: 'The username (case-insensitive).',
 }
-const PASSWORD: Field = { type: 'string', about: 'The password, of at most 72 bytes.' }
-const PASSWORD_HASH: Field = { type: 'string', about: 'Refused: this server takes the password itself.' }
+const PASSWORD: Field = { type: 'string', about: 'The password (at most 72 bytes).' }
+const PASSWORD_HASH: Field = { type: 'string', about: 'Not supported by this server: use password instead.' }
 
 const USER_PATH = new RegExp(`^users/(${NAME})$`)
 
-/** For the existence check: `undefined` for a path that is not a user's. */
+/** Checks whether the user at `path` exists. Returns `undefined` if `path` is not a user path. */
 export function userExists(users: UserStore, path: string): boolean | undefined {
   const name = USER_PATH.exec(path)?.[1]
   return name === undefined ? undefined : users.get(name.toLowerCase()) !== undefined
@@ -52,7 +54,7 @@ export function userRoutes({ users, random, cost }: UserRoutesOptions): Route[] 
     const creating = operation === 'create'
     const text = passwordOf(data)
     if (creating && text === undefined) throw missingPassword()
-    // Hashed before the user's turn: it takes long.
+    // Hashing is slow, so do it before taking the user's lock.
     const password = text === undefined ? undefined : await hashPassword(text, cost, random)
     let warnings: readonly string[] = []
     await users.change(name, (current) => {
@@ -85,13 +87,13 @@ export function userRoutes({ users, random, cost }: UserRoutesOptions): Route[] 
   return [
     {
       pattern: /users\/?/,
-      about: 'The names of all users.',
+      about: 'Lists all usernames.',
       fields: {},
       operations: { list: () => ({ kind: 'list', keys: users.names() }) },
     },
     {
       pattern: new RegExp(`users/(?<username>${NAME})`),
-      about: 'A user: a password, and what tokens a login with it gets.',
+      about: "Manages a user's password and token settings.",
       fields: { username: USERNAME, password: PASSWORD, password_hash: PASSWORD_HASH, ...USER_FIELDS },
       operations: {
         read: (_, parameters) => {
@@ -107,29 +109,32 @@ export function userRoutes({ users, random, cost }: UserRoutesOptions): Route[] 
     },
     {
       pattern: new RegExp(`users/(?<username>${NAME})/password`),
-      about: 'Changes the password of a user.',
+      about: "Changes a user's password.",
       fields: { username: USERNAME, password: PASSWORD, password_hash: PASSWORD_HASH },
       operations: { update: writePassword },
     },
     {
       pattern: new RegExp(`users/(?<username>${NAME})/policies`),
-      about: 'Changes the policies that tokens of a user get.',
+      about: "Changes the policies attached to a user's tokens.",
       fields: { username: USERNAME, ...POLICY_FIELDS },
       operations: { update: writePolicies },
     },
   ]
 }
 
-/** The policy has allowed a creation or an update; what another request did meanwhile must not turn it into the other. */
+/**
+ * Returns the user record that a write starts from. The ACL check allowed either a create or an update, so this fails
+ * if a concurrent request has turned one into the other.
+ */
 function baseOf(
   name: string,
   current: User | undefined,
   password: HashedPassword | undefined,
   creating: boolean,
 ): User {
-  if (creating && current !== undefined) throw invalidRequest('the user was created meanwhile: try again')
+  if (creating && current !== undefined) throw invalidRequest('another request just created this user: try again')
   if (!creating && current === undefined)
-    throw new LogicalError('unsupported-path', 'the user was deleted meanwhile', 'bare')
+    throw new LogicalError('unsupported-path', 'another request just deleted this user', 'bare')
   if (current !== undefined) return password === undefined ? current : { ...current, password }
   if (password === undefined) throw missingPassword()
   return newUser(name, password)
@@ -143,10 +148,10 @@ function passwordOf(data: JsonObject): string | undefined {
   return text
 }
 
-/** Left out silently, it would leave a user whose password is not the one that was meant. */
+/** Rejects `password_hash`. Ignoring it silently would leave the user with a different password than intended. */
 function refuseHash(data: JsonObject): void {
   if (isGiven(data, 'password_hash'))
-    throw invalidRequest('password_hash is not available here: set the password itself')
+    throw invalidRequest('password_hash is not supported by this server: use password instead')
 }
 
 function known(user: User | undefined): User {

@@ -1,7 +1,7 @@
 /**
- * The stored users of one mount.
+ * Stores the users of one mount.
  *
- * Invariant: changes of one user come one after the other, so what is decided about the old state holds for the new one.
+ * Invariant: changes to a user are serialized, so a check of the old state is still valid at commit time.
  */
 import { Turns } from '../../../base/concurrency/index.ts'
 import type { Storage } from '../../storage/index.ts'
@@ -15,18 +15,21 @@ export class UserStore {
     this.#storage = storage
   }
 
-  /** `name` in lower case. */
+  /** `name` must be lowercase. */
   get(name: string): User | undefined {
     const bytes = this.#storage.get(userKey(name))
     return bytes === undefined ? undefined : decodeUser(bytes)
   }
 
-  /** Sorted. */
+  /** Returns all usernames, sorted. */
   names(): string[] {
     return this.#storage.list('user/').sort()
   }
 
-  /** Stores what `decide` makes of the user of that name, `undefined` if there is none. @throws whatever `decide` throws */
+  /**
+   * Calls `decide` with the current user (`undefined` if it does not exist) and stores the result.
+   * @throws whatever `decide` throws
+   */
   change(name: string, decide: (current: User | undefined) => User): Promise<void> {
     return this.#turns.run(name, async () => {
       const after = decide(this.get(name))

@@ -1,5 +1,5 @@
 /**
- * A user: what it is, how it is stored, how requests change its token settings and how it is shown. Pure.
+ * Userpass users: the type, storage format, token setting updates, and API representation. Pure.
  *
  *     user/<name>   { "version": 1, "name", "password": { "n", "r", "p", "salt": <base64>, "hash": <base64> },
  *                     "token": { policies, ttl, ... }, "deprecated": { "policies", "ttl", ... } }
@@ -21,11 +21,11 @@ import {
 import type { HashedPassword, PasswordCost } from './password.ts'
 
 export interface User {
-  /** Lower case. */
+  /** The username, in lowercase. */
   readonly name: string
   readonly password: HashedPassword
   readonly token: TokenSettings
-  /** Whether the setting was made under its old name, which is then shown too. */
+  /** Records which settings were set by their deprecated names. Reads then return those names too. */
   readonly deprecated: OldNamesUsed<OldName>
 }
 
@@ -39,9 +39,9 @@ const OLD_NAMES: OldNames<OldName> = {
 }
 const VERSION = 1
 
-/** What `changeUser` reads. */
+/** The request fields that `changeUser` accepts. */
 export const USER_FIELDS: Fields = { ...TOKEN_FIELDS, ...oldNameFields(OLD_NAMES) }
-/** Those of them that are policies. */
+/** The subset of `USER_FIELDS` that sets policies. */
 export const POLICY_FIELDS: Fields = Object.fromEntries(
   Object.entries(USER_FIELDS).filter(([name]) => name === 'token_policies' || name === 'policies'),
 )
@@ -61,8 +61,8 @@ export interface ChangedUser {
 }
 
 /**
- * Absent fields keep their value; the password is not among them.
- * @throws {LogicalError} 400 with Vault's text for each setting or combination that cannot be
+ * Applies a request to a user's token settings. Omitted fields keep their current values. Does not change the password.
+ * @throws {LogicalError} 400 with Vault's message for an invalid setting or combination of settings
  */
 export function changeUser(data: JsonObject, current: User): ChangedUser {
   const { settings, warnings } = readTokenSettings(underNewNames(data, OLD_NAMES), current.token)
@@ -70,7 +70,7 @@ export function changeUser(data: JsonObject, current: User): ChangedUser {
   return { user: { ...current, token: settings, deprecated }, warnings }
 }
 
-/** Never the password. */
+/** Returns the user's API representation, which never includes the password. */
 export function showUser({ token, deprecated }: User): JsonObject {
   return { ...showTokenSettings(token), ...showOldNames(token, OLD_NAMES, deprecated) }
 }
@@ -90,7 +90,7 @@ export function encodeUser({ password, ...user }: User): Buffer {
   return Buffer.from(JSON.stringify(stored))
 }
 
-/** @throws {UserRecordError} for another format than this version's */
+/** @throws {UserRecordError} if the record has an unsupported format version */
 export function decodeUser(bytes: Uint8Array): User {
   const { version, password, ...user } = JSON.parse(Buffer.from(bytes).toString('utf8')) as StoredUser
   if (version !== VERSION) throw new UserRecordError(`a stored user has format version ${version}, expected ${VERSION}`)
@@ -98,7 +98,7 @@ export function decodeUser(bytes: Uint8Array): User {
   return { ...user, password: { ...cost, salt: Buffer.from(salt, 'base64'), hash: Buffer.from(hash, 'base64') } }
 }
 
-/** What lies in the store cannot be read as a user. Nothing is guessed: the request fails. */
+/** A stored user cannot be decoded. The request fails instead of guessing. */
 export class UserRecordError extends Error {
   readonly code = 'userpass-record'
 }

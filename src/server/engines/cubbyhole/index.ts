@@ -1,12 +1,11 @@
 /**
- * The cubbyhole: a place for secrets that each service token has for itself, always mounted.
+ * The cubbyhole engine: private secret storage for each service token. Always mounted.
  *
- * Invariant: a path is looked for below the id of the token that asks, so no other token reaches it, not even root's. It
- * ends with the token: what lies here is part of what the token store removes, in the same commit as the token
- * (`token/record.ts`).
+ * Invariant: paths are resolved under the calling token's ID, so no other token can access them, not even a root token.
+ * The token store deletes a cubbyhole in the same commit as its token (`token/record.ts`).
  *
- *     <id of the token>/secret/<path>   the object, JSON, UTF-8; marked entries (`storage/marked.ts`)
- *     <id of the token>/mark/<path>
+ *     <token ID>/secret/<path>   the secret as UTF-8 JSON, stored as marked entries (`storage/marked.ts`)
+ *     <token ID>/mark/<path>
  */
 import { type JsonObject, parseJson, stringifyJson } from '../../../base/json/index.ts'
 import {
@@ -23,22 +22,25 @@ import {
 import { MarkedEntries, type Storage, StorageKeyError } from '../../storage/index.ts'
 
 interface CubbyholeOptions {
-  /** The part of the token store's view in which things of tokens lie. */
+  /** The part of the token store's view that contains per-token data. */
   readonly storage: Storage
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
-  /** Changes what a token keeps, one change of a token at a time. @throws {LogicalError} 403 for a token that is gone */
+  /**
+   * Runs a change to a token's data. Changes are serialized per token.
+   * @throws {LogicalError} 403 if the token no longer exists
+   */
   readonly changeKept: (owner: TokenEntry, change: () => Promise<void>) => Promise<void>
 }
 
-/** For help alone: there is one path, and `handle` knows its operations. */
+/** Used only to generate help. `handle` dispatches the operations itself. */
 const ROUTES: readonly PathShape[] = [
   {
     pattern: /(?<path>.*)/,
-    about: 'A secret of the token that asks: an object with any fields.',
+    about: "A secret in the calling token's cubbyhole. It can have any fields.",
     arbitrary: true,
     fields: {
-      path: { type: 'string', in: 'path', about: 'The secret, or of a list the folder, with its slashes.' },
+      path: { type: 'string', in: 'path', about: 'The path of the secret, or of the folder to list.' },
     },
     operations: { read: true, list: true, create: true, update: true, delete: true },
   },
@@ -88,7 +90,7 @@ export function createCubbyhole({ storage, now, changeKept }: CubbyholeOptions):
 
   return {
     type: 'cubbyhole',
-    about: 'Secrets that one token alone can reach, and that end with it.',
+    about: 'Private secret storage for each token. Deleted when the token expires or is revoked.',
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists(path, caller) {
@@ -96,7 +98,7 @@ export function createCubbyhole({ storage, now, changeKept }: CubbyholeOptions):
       try {
         return entriesOf(caller).has(path)
       } catch (error) {
-        // `handle` refuses it, after the policy has been asked.
+        // `handle` rejects the invalid path later, after the policy check.
         if (error instanceof StorageKeyError) return undefined
         throw error
       }
@@ -117,7 +119,10 @@ function read(entries: MarkedEntries, path: string): LogicalResponse {
     : { kind: 'data', data: parseJson(bytes.toString('utf8')) as JsonObject }
 }
 
-/** A batch token is not stored, so nothing could end with it (S38). */
+/**
+ * Returns the token that owns the cubbyhole. Batch tokens are rejected: they are not stored, so their cubbyholes could
+ * never be cleaned up (S38).
+ */
 function ownerOf(caller: TokenEntry | undefined): TokenEntry {
   if (caller === undefined) throw permissionDenied()
   if (caller.type === 'service') return caller

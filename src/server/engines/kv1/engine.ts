@@ -1,12 +1,14 @@
 /**
- * The KV version 1 engine: a secret is the object that was written, whole, and the next write replaces it.
+ * The KV version 1 engine: each secret is one JSON object, and every write replaces it completely.
  *
- * Invariant: what is read is what was written last, number by number; a secret is never part of one write and part of
- * another. What lies in storage (`secret-store.ts`) cannot be rolled back secret by secret.
+ * Invariant: a read returns exactly what was last written, including the exact form of numbers, and never a mix of two
+ * writes. Individual secrets in storage (`secret-store.ts`) cannot be rolled back undetected.
  *
- * A mount that becomes version 2 retires this engine first: nothing is written behind the back of its successor.
+ * When a mount is upgraded to version 2, this engine is retired first, so that it cannot write while the new engine
+ * runs.
  *
- * Left out: leases. `lease_duration` is a hint of the secret's own, or the mount's default, and nothing expires.
+ * Leases are not implemented. `lease_duration` is only a hint, taken from the secret or the mount's default, and
+ * nothing expires.
  */
 import { type JsonObject, stringifyJson } from '../../../base/json/index.ts'
 import { signedDurationField } from '../../logical/fields.ts'
@@ -28,20 +30,21 @@ import { SecretStore } from './secret-store.ts'
 import { UnversionedSecrets } from './unversioned.ts'
 
 interface Kv1Options {
-  /** The mount's own view of the barrier. */
+  /** The mount's own storage view. */
   readonly storage: Storage
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
 }
 
-/** For help alone: there is one path, and `perform` knows its operations. */
+/** Used only to generate help. `perform` dispatches the operations itself. */
 const ROUTES: readonly PathShape[] = [
   {
     pattern: /(?<path>.*)/,
-    about: 'A secret: an object with any fields. A field `ttl` or `lease` is told to readers as the time to keep it.',
+    about:
+      'A secret with any fields. A `ttl` or `lease` field is returned to clients as a hint for how long to cache it.',
     arbitrary: true,
     fields: {
-      path: { type: 'string', in: 'path', about: 'The secret, or of a list the folder, with its slashes.' },
+      path: { type: 'string', in: 'path', about: 'The path of the secret, or of the folder to list.' },
       ...PAGE_FIELDS,
     },
     operations: { read: true, list: true, scan: true, create: true, update: true, delete: true },
@@ -58,7 +61,7 @@ export function createKv1({ storage, now }: Kv1Options): Backend {
 
   return {
     type: 'kv',
-    about: 'Secrets without versions: a write replaces what was there (KV version 1).',
+    about: 'Stores unversioned secrets (KV version 1). Each write replaces the previous value.',
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists(path) {
@@ -66,7 +69,7 @@ export function createKv1({ storage, now }: Kv1Options): Backend {
       try {
         return secrets.has(path)
       } catch (error) {
-        // `handle` refuses it, after the policy has been asked.
+        // `handle` rejects the invalid path later, after the policy check.
         if (error instanceof StorageKeyError) return undefined
         throw error
       }
@@ -78,7 +81,7 @@ export function createKv1({ storage, now }: Kv1Options): Backend {
       const { all, damaged } = await new UnversionedSecrets(storage).count()
       if (damaged > 0) {
         throw invalidRequest(
-          `cannot upgrade: ${damaged} of ${all} secrets cannot be read; restore the store from a backup, or write or delete these secrets`,
+          `cannot upgrade the mount because ${damaged} of ${all} secrets are unreadable: restore the store from a backup, or overwrite or delete those secrets`,
         )
       }
     },
@@ -133,12 +136,12 @@ async function remove(secrets: SecretStore, path: string): Promise<LogicalRespon
   return { kind: 'none' }
 }
 
-/** In seconds, from the secret's field `ttl`, or `lease` where there is no `ttl`. */
+/** Returns the lease duration in seconds from the secret's `ttl` field, or from `lease` if it has no `ttl`. */
 function ownDuration(data: JsonObject): number | undefined {
   try {
     return signedDurationField(data, Object.hasOwn(data, 'ttl') ? 'ttl' : 'lease')
   } catch (error) {
-    // The fields are the user's: a `ttl` that is no duration is a secret like any other.
+    // A secret can have any fields, so a `ttl` that is not a valid duration is treated as ordinary data.
     if (error instanceof LogicalError) return undefined
     throw error
   }

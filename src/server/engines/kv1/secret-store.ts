@@ -1,10 +1,10 @@
-/** Secrets in storage (`unversioned.ts` says how they lie there), and a cache of what was read last. */
+/** Stores KV version 1 secrets and caches recent reads. See `unversioned.ts` for the storage layout. */
 import { LRUCache } from 'lru-cache'
 import { type JsonObject, parseJson } from '../../../base/json/index.ts'
 import type { MarkedEntries, Storage } from '../../storage/index.ts'
 import { secretEntries } from './unversioned.ts'
 
-/** Memory that one mount's cache may take, as text length times what its parsed values weigh. */
+/** Cache size per mount, in bytes. A parsed secret's size is estimated from the length of its JSON. */
 const CACHE_BYTES = 16 * 1024 * 1024
 
 interface Cached {
@@ -27,7 +27,7 @@ export class SecretStore {
     return this.#cache.has(path) || this.#entries.has(path)
   }
 
-  /** The same object as long as it is cached; not to be changed. @throws {MarkedEntryError} */
+  /** Returns a secret. The object is shared with the cache and must not be modified. @throws {MarkedEntryError} */
   find(path: string): JsonObject | undefined {
     const known = this.#cache.get(path)
     if (known !== undefined) return known.data
@@ -39,7 +39,7 @@ export class SecretStore {
     return data
   }
 
-  /** Names directly below a folder, sorted. `folder` is empty or ends in `/`. */
+  /** Lists the names directly under a folder, sorted. `folder` must be empty or end in `/`. */
   list(folder: string): Promise<string[]> {
     return this.#entries.list(folder)
   }
@@ -52,12 +52,12 @@ export class SecretStore {
     return this.#forgetting(path, this.#storage.commit(this.#entries.removal(path)))
   }
 
-  /** Resolves when no write is under way. */
+  /** Resolves when all in-flight writes have finished. */
   async settled(): Promise<void> {
     await Promise.allSettled(this.#underWay)
   }
 
-  /** A reader may have cached the old state while the commit was under way. */
+  /** Waits for a commit and then evicts the path, because a read during the commit may have cached the old value. */
   async #forgetting(path: string, commit: Promise<void>): Promise<void> {
     this.#underWay.add(commit)
     try {

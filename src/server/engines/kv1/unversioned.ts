@@ -1,6 +1,6 @@
 /**
- * The secrets of a mount of version 1 as whoever comes after it finds them: read one by one, and removed in the commit
- * that stores them anew. For a mount that nobody serves as version 1 any more.
+ * Gives the version 2 upgrade access to a mount's version 1 secrets. Each is read and then removed in the commit that
+ * stores its replacement. Use this only after the mount has stopped serving version 1.
  */
 import {
   MarkedEntries,
@@ -14,9 +14,9 @@ import {
 export class UnversionedSecrets {
   readonly #entries: MarkedEntries
 
-  /** `storage` is the mount's own view of the barrier. */
+  /** `storage` is the mount's own storage view. */
   constructor(storage: Storage) {
-    // Only writes ask for the time.
+    // The clock is needed only for writes, which this class never makes.
     this.#entries = secretEntries(storage, () => 0)
   }
 
@@ -24,12 +24,12 @@ export class UnversionedSecrets {
     return this.#entries.isEmpty()
   }
 
-  /** Folder by folder. Each folder is listed when it is come to. Others have their turn in between. */
+  /** Iterates over all secret paths. Lists each folder lazily and yields to other requests in between. */
   paths(): AsyncIterable<string> {
     return inSlices(keysInSlices((folder) => this.#entries.list(folder)))
   }
 
-  /** The object as JSON text. @throws {MarkedEntryError} */
+  /** Returns a secret as a JSON string. @throws {MarkedEntryError} */
   document(path: string): string | undefined {
     return this.#entries.get(path)?.toString('utf8')
   }
@@ -38,7 +38,7 @@ export class UnversionedSecrets {
     return this.#entries.removal(path)
   }
 
-  /** How many of how many cannot be read. */
+  /** Counts all secrets and how many of them are unreadable. */
   async count(): Promise<{ readonly all: number; readonly damaged: number }> {
     let all = 0
     let damaged = 0
@@ -56,14 +56,14 @@ export class UnversionedSecrets {
 }
 
 /**
- * Where the secrets lie: in the mount's own view of the barrier, encrypted and with its names hidden, as marked entries
- * (`storage/marked.ts`):
+ * Opens the version 1 secrets of a mount. They are stored in the mount's view of the barrier, with encrypted values and
+ * names, as marked entries (`storage/marked.ts`):
  *
- *     v1/secret/<path>   the object, JSON, UTF-8
+ *     v1/secret/<path>   the secret as UTF-8 JSON
  *     v1/mark/<path>
  *
- * The folder `v1/` keeps them apart from what version 2 stores in the same view after an upgrade. A path that fits here
- * fits there: the names of version 2 are no longer.
+ * The `v1/` prefix separates them from the version 2 data in the same view after an upgrade. Version 2 storage keys are
+ * never longer than these, so every valid path can be upgraded.
  */
 export function secretEntries(storage: Storage, now: () => number): MarkedEntries {
   return new MarkedEntries({ storage, values: 'v1/secret/', marks: 'v1/mark/', now })

@@ -1,9 +1,9 @@
-/** Versions, keys and settings as the API shows them. Members in the order in which Vault sorts them. */
+/** Builds the API representations of versions, keys and settings. Fields are in the same order as in Vault. */
 import type { JsonObject } from '../../../base/json/index.ts'
 import type { KeyMetadata, MountConfig } from './versions.ts'
 import { goDuration } from '../../logical/duration.ts'
 
-/** `undefined` for a version that the key does not have. */
+/** Returns a version's metadata, or `undefined` if the key has no such version. */
 export function versionAnswer(meta: KeyMetadata, version: number): JsonObject | undefined {
   const found = meta.versions.get(version)
   if (found === undefined) return undefined
@@ -48,18 +48,18 @@ export function configAnswer(config: MountConfig): JsonObject {
   })
 }
 
-/** Without a prototype: a member may have any name (S55). */
+/** Copies `members` to an object with no prototype, so that any field name is safe (S55). */
 export function object(members: JsonObject): JsonObject {
   return Object.assign(Object.create(null) as JsonObject, members)
 }
 
-/** As Go writes whole seconds: `0s`, `45s`, `30m0s`, `768h0m0s`, `-1s`. */
+/** Formats whole seconds as a Go duration: `0s`, `45s`, `30m0s`, `768h0m0s`, `-1s`. */
 export function durationText(seconds: number): string {
   return `${seconds < 0 ? '-' : ''}${goDuration(Math.abs(seconds))}`
 }
 
 function customMetadataAnswer({ customMetadata }: KeyMetadata): JsonObject | null {
-  // Vault keeps no difference between none and an empty one.
+  // Vault does not distinguish missing custom metadata from an empty map.
   if (customMetadata === null || customMetadata.size === 0) return null
   const answer = object({})
   for (const [key, value] of customMetadata) answer[key] = value

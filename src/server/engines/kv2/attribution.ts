@@ -1,8 +1,8 @@
-/** Records who wrote a version, and who last changed any, as Vault does from 1.21 on. Pure. */
+/** Records who created each version and who last updated the key, as Vault 1.21 and later do. Pure. */
 import type { LogicalRequest } from '../../logical/index.ts'
 import type { KeyMetadata, Transition } from './versions.ts'
 
-/** A transition that changes nothing stays one. */
+/** Adds the caller's identity to a transition. A no-op transition is returned unchanged. */
 export function attributed(
   { caller, operation }: LogicalRequest,
   before: KeyMetadata | undefined,

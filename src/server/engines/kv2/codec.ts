@@ -1,6 +1,6 @@
 /**
- * What lies in storage, and how to read it back. Everything sits in the mount's own view of the barrier: encrypted, and
- * its names hidden.
+ * The KV version 2 storage format. Everything is stored in the mount's view of the barrier, so values and names are
+ * encrypted.
  *
  *     config                   JSON  {"format":1,"max_versions":0,"cas_required":false,"delete_version_after":0}
  *
@@ -18,15 +18,16 @@
  *                              | 1      | its revision        | the document, JSON, UTF-8 |
  *                              +--------+---------------------+---------------------------+
  *
- * The first byte, or `format`, is the version of the format. A last segment that is always a number keeps the values of
- * `a` apart from those of `a/1`.
+ * The first byte, or `format`, is the format version. The last segment of a data key is always the version number, so
+ * the values of `a` cannot collide with those of `a/1`.
  *
- * Invariant (S46): whoever can write the disk cannot roll back one entry unnoticed. `meta` and `mark` must name the same
- * revision, and a value the revision that `meta` has for its version. All are written in one atomic commit.
+ * Invariant (S46): an attacker with write access to the disk cannot roll back a single entry undetected. `meta` and
+ * `mark` must have the same revision, and each value must have the revision that `meta` records for its version. All
+ * three are written in one atomic commit.
  */
 import type { Attribution, KeyMetadata, MountConfig, VersionMetadata } from './versions.ts'
 
-/** What is stored contradicts itself, or is of a format that this server does not know. */
+/** The stored data is inconsistent or has an unsupported format. */
 export class KvStorageError extends Error {
   readonly code = 'kv-storage'
 }
@@ -104,7 +105,7 @@ export function encodeMetadata(meta: KeyMetadata): Uint8Array {
 
 /** @throws {KvStorageError} */
 export function decodeMetadata(bytes: Uint8Array): KeyMetadata {
-  const stored = parseStored(bytes, 'metadata of a key') as StoredKey
+  const stored = parseStored(bytes, 'key metadata') as StoredKey
   return {
     revision: stored.revision,
     currentVersion: stored.current,
@@ -142,7 +143,7 @@ export function encodeConfig(config: MountConfig): Uint8Array {
 
 /** @throws {KvStorageError} */
 export function decodeConfig(bytes: Uint8Array): MountConfig {
-  const stored = parseStored(bytes, 'configuration of a mount') as StoredConfig
+  const stored = parseStored(bytes, 'mount configuration') as StoredConfig
   return {
     maxVersions: stored.max_versions,
     casRequired: stored.cas_required,
@@ -156,7 +157,7 @@ export function encodeMark(revision: number): Uint8Array {
 
 /** @throws {KvStorageError} */
 export function decodeMark(bytes: Uint8Array): number {
-  return readHeader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength), 'mark of a key')
+  return readHeader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength), 'revision marker')
 }
 
 export function encodeValue(revision: number, document: string): Uint8Array {
@@ -165,10 +166,10 @@ export function encodeValue(revision: number, document: string): Uint8Array {
   return bytes
 }
 
-/** The document's text. @throws {KvStorageError} */
+/** Decodes a stored value into its revision and JSON document. @throws {KvStorageError} */
 export function decodeValue(bytes: Uint8Array): { readonly revision: number; readonly document: string } {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  return { revision: readHeader(buffer, 'value of a version'), document: buffer.toString('utf8', HEADER_BYTES) }
+  return { revision: readHeader(buffer, 'secret version'), document: buffer.toString('utf8', HEADER_BYTES) }
 }
 
 function header(revision: number, length: number): Buffer {
@@ -183,7 +184,7 @@ function readHeader(bytes: Buffer, what: string): number {
   return Number(bytes.readBigUInt64BE(1))
 }
 
-/** The barrier has proved that these are the bytes that were written: only the format is in question. */
+/** Parses a stored record. The barrier has already authenticated the bytes, so only the format version is checked. */
 function parseStored(bytes: Uint8Array, what: string): object {
   const stored = JSON.parse(Buffer.from(bytes).toString('utf8')) as { readonly format?: unknown }
   if (stored.format !== FORMAT) throw unknownFormat(what)
@@ -191,5 +192,7 @@ function parseStored(bytes: Uint8Array, what: string): object {
 }
 
 function unknownFormat(what: string): KvStorageError {
-  return new KvStorageError(`the stored ${what} is not of format ${FORMAT}: a newer server wrote it, run that one`)
+  return new KvStorageError(
+    `the stored ${what} was written by a newer server and is not in format ${FORMAT}: upgrade the server`,
+  )
 }

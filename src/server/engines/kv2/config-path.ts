@@ -1,11 +1,11 @@
-/** `config`: the settings of the whole mount. */
+/** The `config` endpoint: mount-wide settings. */
 import type { Description, LogicalRequest, LogicalResponse } from '../../logical/index.ts'
 import { configAnswer } from './answers.ts'
 import type { Engine, Operations } from './operations.ts'
 import { SETTING_FIELDS, settingsParameter } from './settings.ts'
 
 export const CONFIG: Description = {
-  about: 'Settings of the whole mount, which its keys may tighten.',
+  about: 'Reads or updates the mount-wide settings. Individual keys can add their own.',
   fields: SETTING_FIELDS,
 }
 
@@ -18,7 +18,7 @@ export function configOperations(engine: Engine): Operations {
 
 async function update({ config }: Engine, { data }: LogicalRequest): Promise<LogicalResponse> {
   const changes = settingsParameter(data)
-  // Any negative duration means "switched off" here, and is shown as one second.
+  // Any negative duration disables automatic deletion, and is stored and returned as -1s.
   const after = changes.deleteVersionAfter
   if (Object.keys(changes).length > 0) {
     await config.change(after === undefined || after >= 0 ? changes : { ...changes, deleteVersionAfter: -1 })

@@ -1,4 +1,4 @@
-/** `custom_metadata`: what may be in it, and Vault's own texts for what may not. Names are shown, values never. */
+/** Validates `custom_metadata`, using Vault's error messages. Errors include keys but never values. */
 import type { JsonObject, JsonValue } from '../../../base/json/index.ts'
 import { invalidRequest } from '../../logical/index.ts'
 import { ExactNumber } from '../../../base/json/index.ts'
@@ -9,12 +9,12 @@ const MAX_KEY_BYTES = 128
 const MAX_VALUE_BYTES = 512
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]*$/u
 
-/** The whole of a new `custom_metadata`. @throws {LogicalError} */
+/** Parses a complete replacement for `custom_metadata`. @throws {LogicalError} */
 export function parseCustomMetadata(given: JsonObject): ReadonlyMap<string, string> {
   return check(new Map(Object.entries(given).map(([key, value]) => [key, textOf(key, value)])))
 }
 
-/** As merge patch: null takes a key away, all else sets one. @throws {LogicalError} */
+/** Applies a merge patch: null removes a key, and any other value sets it. @throws {LogicalError} */
 export function patchCustomMetadata(
   present: ReadonlyMap<string, string> | null,
   patch: JsonObject,
@@ -27,7 +27,7 @@ export function patchCustomMetadata(
   return check(merged)
 }
 
-/** Vault renders numbers and booleans as text, and has `1` for true. */
+/** Converts a value to a string as Vault does, with `1` and `0` for booleans. */
 function textOf(key: string, value: JsonValue): string {
   if (typeof value === 'string') return value
   if (typeof value === 'number') return String(value)
@@ -62,7 +62,7 @@ function problemsOf(key: string, value: string): string[] {
   return problems
 }
 
-/** As a list of Go's: one line each, under a count. */
+/** Builds an error in Go's multierror format: a count, then one line per problem. */
 function refused(problems: readonly string[]) {
   const lines = problems.map((problem) => `\t* custom_metadata validation failed: ${problem}\n`)
   return invalidRequest(`${plural(problems.length, 'error')} occurred:\n${lines.join('')}\n`)

@@ -1,8 +1,8 @@
 /**
- * `data/` and `subkeys/`: the secrets themselves.
+ * The `data/` and `subkeys/` endpoints, which read and write secret data.
  *
- * A read of the newest version is what a server does most: it finds the key in the cache and hands out the answer that
- * it made the last time, until the key changes or its time comes.
+ * Reading the latest version is the most common request, so its response is cached until the key changes or the version
+ * reaches its deletion time.
  */
 import { JsonLimitError, type JsonObject, parseJson, RawJson, stringifyJson } from '../../../base/json/index.ts'
 import { intField, objectField } from '../../logical/fields.ts'
@@ -22,34 +22,44 @@ import { isObject, mergeObject, subkeysOf } from './merge-patch.ts'
 import { casParameter, versionParameter } from './parameters.ts'
 import { addVersion, type CasResult, checkCas, type KeyMetadata, softDelete, versionState } from './versions.ts'
 
-const VERSION: Field = { type: 'int', in: 'query', about: 'The version to read; the newest when left out, or 0.' }
+const VERSION: Field = {
+  type: 'int',
+  in: 'query',
+  about: 'The version to read. Omit it or pass 0 for the latest version.',
+}
 
 export const DATA: Description = {
-  about: 'A secret: its newest version or an older one. A write adds a version.',
+  about: 'Reads, writes or deletes a secret. Each write creates a new version.',
   fields: {
     path: KEY_PATH,
     version: VERSION,
-    data: { type: 'map', about: 'The secret: an object. Of a patch: what changes in it, null for what goes.' },
-    options: { type: 'map', about: 'With `cas`: the version that this write expects to be the newest; 0 for none.' },
+    data: {
+      type: 'map',
+      about: 'The secret data, as an object. In a patch, only the fields to change, with null to remove a field.',
+    },
+    options: {
+      type: 'map',
+      about: 'Write options. Set `cas` to the expected current version, or to 0 if the secret must not exist yet.',
+    },
   },
 }
 
 export const SUBKEYS: Description = {
-  about: 'The names in a secret, without its values.',
+  about: "Returns a secret's field names without their values.",
   fields: {
     path: KEY_PATH,
     version: VERSION,
-    depth: { type: 'int', in: 'query', about: 'How many levels of objects are shown; 0 for all.' },
+    depth: { type: 'int', in: 'query', about: 'Number of nesting levels to return. 0 returns all levels.' },
   },
 }
 
-/** The most that one request may bring: patches must not grow a secret past what could be written. */
+/** The request size limit. Patches must not grow a secret beyond what a single write could store. */
 const MAX_DOCUMENT_BYTES = 32 * 1024 * 1024
 
 type DataResponse = Extract<LogicalResponse, { kind: 'data' }>
 
 export function dataOperations(engine: Engine): Operations {
-  // One answer for each state of a key: a state is immutable, so the answer is too.
+  // Caches one response per key state. States are immutable, so a cached response never goes stale.
   const answers = new WeakMap<KeyState, DataResponse>()
   return {
     read: (request, path) => read(engine, answers, request, path),
@@ -104,12 +114,12 @@ function read(
 interface StoredVersion {
   readonly state: KeyState
   readonly version: number
-  /** `undefined` when the version is deleted or destroyed. */
+  /** `undefined` if the version is deleted or destroyed. */
   readonly document: RawJson | undefined
   readonly metadata: JsonObject
 }
 
-/** `wanted` 0 is the newest version. `undefined` for a key or a version that is not there. */
+/** Finds a version, where `wanted` 0 means the latest. Returns `undefined` if the key or version does not exist. */
 function find(engine: Engine, path: string, wanted: number): StoredVersion | undefined {
   const chosen = (meta: KeyMetadata) => (wanted === 0 ? meta.currentVersion : wanted)
   const opened = engine.keys.open(path, (meta) => (isLive(meta, chosen(meta), engine) ? chosen(meta) : undefined))
@@ -164,7 +174,7 @@ async function store(
   await engine.keys.change(path, transition, text)
   const { next } = transition
   const answer = versionAnswer(next, next.currentVersion)
-  if (answer === undefined) throw new Error('a version that was just added is not there')
+  if (answer === undefined) throw new Error('the version that was just added is missing')
   return { kind: 'data', data: answer }
 }
 
@@ -177,7 +187,7 @@ function requireCas(result: CasResult): void {
   if (result !== 'ok') throw invalidRequest(CAS_REFUSALS[result])
 }
 
-/** A document that a patch has grown must stay one that can be read again. */
+/** Serializes a patched document and checks that it is still within the size and parser limits. */
 function checkedText(document: JsonObject): string {
   const text = stringifyJson(document)
   if (Buffer.byteLength(text) > MAX_DOCUMENT_BYTES) {
@@ -187,13 +197,13 @@ function checkedText(document: JsonObject): string {
     parseJson(text)
   } catch (error) {
     if (error instanceof JsonLimitError)
-      throw invalidRequest(`the patched secret is too complex: limit of ${error.limit}`)
+      throw invalidRequest(`the patched secret is too complex: it exceeds the ${error.limit} limit`)
     throw error
   }
   return text
 }
 
-/** Only objects are ever stored. */
+/** Returns a stored document's fields. Stored documents are always objects. */
 function fieldsOf(document: RawJson): JsonObject {
   const value = document.value()
   if (!isObject(value)) throw new Error('a stored secret is not an object')

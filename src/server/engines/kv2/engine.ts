@@ -1,8 +1,8 @@
 /**
- * The KV version 2 engine: a table of API prefixes, each with its operations, over one store of keys.
+ * The KV version 2 engine. Routes each API prefix to its operations, which share one key store.
  *
- * Invariant: a write is parsed before it waits its turn, then reads, decides (`versions.ts`) and commits while nobody
- * else writes the same key. Of several writers with the same check-and-set number exactly one succeeds.
+ * Invariant: a write is parsed first. It then takes the key's lock to read the current state, compute the change
+ * (`versions.ts`) and commit it. If several writes use the same check-and-set version, exactly one succeeds.
  */
 import {
   type Backend,
@@ -28,11 +28,11 @@ import { type Unversioned, Upgrade } from './upgrade.ts'
 import { DELETE, deleteOperations, DESTROY, destroyOperations, UNDELETE, undeleteOperations } from './version-paths.ts'
 
 interface Kv2Options {
-  /** The mount's own view of the barrier. */
+  /** The mount's own storage view. */
   readonly storage: Storage
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
-  /** What version 1 left in the same view. Default: nothing. */
+  /** Version 1 secrets in the same view that still need upgrading. Default: none. */
   readonly unversioned?: Unversioned
 }
 
@@ -43,7 +43,7 @@ const NOTHING: Unversioned = {
   removal: () => [],
 }
 
-/** Prefixes whose writes count as `create` while the key has no metadata. */
+/** Prefixes where a write counts as `create` if the key has no metadata yet. */
 const WITH_EXISTENCE_CHECK: ReadonlySet<string> = new Set(['data', 'metadata'])
 
 export function createKv2(options: Kv2Options): Backend {
@@ -85,7 +85,7 @@ export function createKv2(options: Kv2Options): Backend {
 
   return {
     type: 'kv',
-    about: 'Secrets with versions, settings and metadata (KV version 2).',
+    about: 'Stores versioned secrets with settings and metadata (KV version 2).',
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists(path) {
@@ -95,7 +95,7 @@ export function createKv2(options: Kv2Options): Backend {
         if (!upgrade.isDone) return undefined
         return engine.keys.find(path.slice(slash + 1)) !== undefined
       } catch (error) {
-        // `handle` refuses it, after the policy has been asked.
+        // `handle` rejects the invalid path later, after the policy check.
         if (error instanceof StorageKeyError) return undefined
         throw error
       }
@@ -114,9 +114,9 @@ function section(description: Description, operations: Operations): Section {
   return { ...description, operations, declared: declaredNames(description) ?? new Set() }
 }
 
-/** A path that is too long for the storage, or that it does not trust, is the client's fault. */
+/** Reports a path that the storage rejects (too long or unsafe) as a client error. */
 function refuseUnstorablePath(error: unknown): never {
-  if (error instanceof StorageKeyError) throw invalidRequest(`no secret can lie at this path: ${error.message}`)
+  if (error instanceof StorageKeyError) throw invalidRequest(`invalid secret path: ${error.message}`)
   throw error
 }
 
@@ -140,7 +140,7 @@ function createEngine({ storage, now }: Kv2Options): Engine {
   }
 }
 
-/** `path` is `undefined` where none was captured. */
+/** `path` is `undefined` for `config`, which has no path parameter. */
 function run(
   { operations, declared }: Section,
   request: LogicalRequest,
@@ -155,7 +155,7 @@ function run(
   return warned(handler(request, path ?? ''), parameterWarnings(request, declared, { path }))
 }
 
-/** The CLI's verb for each operation; there is none for a patch of a path that is none. */
+/** The `vault kv` subcommand to suggest for each operation. A patch to an invalid path gets an error instead. */
 const VERBS: Readonly<Record<Exclude<Operation, 'patch'>, string>> = {
   create: 'put',
   update: 'put',
@@ -165,7 +165,7 @@ const VERBS: Readonly<Record<Exclude<Operation, 'patch'>, string>> = {
   delete: 'delete',
 }
 
-/** A client that takes this for version 1: told so, in the words that the Vault CLI looks for. */
+/** Responds to a client that treats the mount as KV version 1, with the warning that the Vault CLI matches on. */
 function invalidPath({ operation, path }: LogicalRequest): LogicalResponse {
   if (operation === 'patch') throw unsupportedOperation()
   const warning =

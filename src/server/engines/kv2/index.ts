@@ -1,2 +1,5 @@
-/** KV version 2: secrets with versions. `engine.ts` is the way in; `versions.ts` decides; `codec.ts` says what is stored. */
+/**
+ * KV version 2: versioned secrets. `engine.ts` is the entry point, `versions.ts` has the versioning rules, and
+ * `codec.ts` defines the storage format.
+ */
 export { createKv2 } from './engine.ts'

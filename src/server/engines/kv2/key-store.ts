@@ -1,12 +1,11 @@
 /**
- * Keys and their documents: storage below, a cache of what was read or written last above it.
+ * Stores keys and their documents, with a cache of recent reads and writes.
  *
- * Invariant: a `KeyState` is immutable, and what it names is in storage. A change is one atomic commit (value,
- * metadata, mark, and the values that go), after which the next read sees it; a commit that failed changed nothing.
- * The same document is the same `RawJson` object as long as it is cached: whoever hashes it for the audit log does it
- * once.
+ * Invariant: a `KeyState` is immutable, and everything that it refers to is in storage. Each change is one atomic
+ * commit (value, metadata, mark and pruned values) that the next read sees. A failed commit changes nothing. A cached
+ * document is always the same `RawJson` object, so the audit log hashes it only once.
  *
- * It does not serialise writers: `engine.ts` runs one change of a key at a time.
+ * This class does not serialise writers: `engine.ts` runs one change per key at a time.
  */
 import { LRUCache } from 'lru-cache'
 import QuickLRU from 'quick-lru'
@@ -29,22 +28,22 @@ import { isKeyPath } from '../../logical/index.ts'
 
 export interface KeyState {
   readonly meta: KeyMetadata
-  /** Those that have been read or written since the key was loaded. */
+  /** The documents that were read or written since the key was loaded, by version. */
   readonly documents: ReadonlyMap<number, RawJson>
 }
 
 interface Opened {
   readonly state: KeyState
-  /** `undefined` when none was asked for. */
+  /** `undefined` if no version was requested. */
   readonly document: RawJson | undefined
 }
 
-/** The version whose document is wanted, `undefined` for none. */
+/** Selects the version whose document to load. Returns `undefined` to load none. */
 type PickVersion = (meta: KeyMetadata) => number | undefined
 
-/** Memory that one mount's cache may take, as `weigh` estimates it. */
+/** Cache size per mount, in bytes as estimated by `weigh`. */
 const CACHE_BYTES = 48 * 1024 * 1024
-/** Paths at which nothing was found: whoever creates a key looks twice, for the policy and for check-and-set. */
+/** Number of missing paths to cache. Creating a key looks it up twice: for the policy check and for check-and-set. */
 const ABSENT_PATHS = 1024
 
 export class KeyStore {
@@ -63,13 +62,13 @@ export class KeyStore {
     return isKeyPath(path) && !this.#absent.has(path) ? this.#load(path) : undefined
   }
 
-  /** A key, and the document of one of its versions. @throws {KvStorageError} */
+  /** Returns a key and the document of the version that `pick` selects. @throws {KvStorageError} */
   open(path: string, pick: PickVersion): Opened | undefined {
     const known = this.find(path)
     if (known === undefined) return undefined
     const opened = this.#withDocument(path, known, pick)
     if (opened !== undefined) return opened
-    // The metadata may be older than a commit that is visible by now and has pruned this version.
+    // The cached metadata may predate a commit that pruned this version, so reload it and retry.
     this.#states.delete(path)
     const fresh = this.find(path)
     if (fresh === undefined) return undefined
@@ -78,14 +77,14 @@ export class KeyStore {
     return again
   }
 
-  /** Names directly below a folder, sorted. `folder` is empty or ends in `/`. */
+  /** Lists the names directly under a folder, sorted. `folder` must be empty or end in `/`. */
   list(folder: string): Promise<string[]> {
     return listInSlices(this.#storage, metaKey(folder))
   }
 
   /**
-   * Resolves when the change is durable. `document` is the value of the version that the transition added; `more` is
-   * written in the same commit.
+   * Commits a transition and resolves when it is durable. `document` is the value of the version that the transition
+   * added. The writes in `more` go into the same commit.
    */
   async change(
     path: string,
@@ -109,7 +108,7 @@ export class KeyStore {
     this.#states.set(path, { meta: next, documents })
   }
 
-  /** The key, its metadata and all its versions, for good. */
+  /** Permanently deletes a key, its metadata and all its versions. */
   async remove(path: string, meta: KeyMetadata): Promise<void> {
     const keys = [metaKey(path), markKey(path), ...storedVersions(meta).map((version) => valueKey(path, version))]
     await this.#commit(
@@ -131,7 +130,7 @@ export class KeyStore {
   }
 
   #load(path: string): KeyState | undefined {
-    // A commit may become visible between the two reads of a pair: one that does not match is read once more.
+    // A commit can land between reading the metadata and the mark, so retry once if they do not match.
     const found = this.#metadata(path) ?? this.#metadata(path)
     if (found === undefined) throw contradiction(path)
     if (found === 'absent') {
@@ -143,7 +142,7 @@ export class KeyStore {
     return state
   }
 
-  /** `undefined` when metadata and mark do not belong together. */
+  /** Reads a key's metadata. Returns `undefined` if the metadata and the mark do not match. */
   #metadata(path: string): KeyMetadata | 'absent' | undefined {
     const bytes = this.#storage.get(metaKey(path))
     const mark = this.#storage.get(markKey(path))
@@ -153,7 +152,10 @@ export class KeyStore {
     return meta.revision === decodeMark(mark) ? meta : undefined
   }
 
-  /** `undefined` when the value in storage is not the one that the metadata means. */
+  /**
+   * Loads the selected version's document. Returns `undefined` if the stored value is missing or does not match the
+   * metadata.
+   */
   #withDocument(path: string, state: KeyState, pick: PickVersion): Opened | undefined {
     const version = pick(state.meta)
     if (version === undefined) return { state, document: undefined }
@@ -170,11 +172,13 @@ export class KeyStore {
 }
 
 function contradiction(path: string): KvStorageError {
-  const what = `the stored entries of the secret ${JSON.stringify(path)} contradict each other`
-  return new KvStorageError(`${what}: one was lost or replaced by an older one; restore the store from a backup`)
+  const what = `the stored records of secret ${JSON.stringify(path)} are inconsistent`
+  return new KvStorageError(`${what} (one was lost or rolled back): restore the store from a backup`)
 }
 
-/** A document weighs its text, the values parsed for the audit log, and their hashes. */
+/**
+ * Estimates a key's memory use. Each document counts its JSON, the values parsed for the audit log, and their hashes.
+ */
 function weigh({ meta, documents }: KeyState): number {
   let bytes = 600 + meta.versions.size * 120 + (meta.customMetadata?.size ?? 0) * 200
   for (const { text } of documents.values()) bytes += 500 + text.length * 6

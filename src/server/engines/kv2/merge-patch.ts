@@ -1,7 +1,7 @@
-/** JSON Merge Patch (RFC 7396) on documents, and the skeleton of a document. Pure: what is given is never changed. */
+/** JSON Merge Patch (RFC 7396) and subkey extraction for documents. Pure: the inputs are never modified. */
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../../base/json/index.ts'
 
-/** Objects merge, null takes a member away, everything else replaces. */
+/** Objects are merged, null removes a member, and any other value replaces the target. */
 function mergePatch(target: JsonValue, patch: JsonValue): JsonValue {
   return isObject(patch) ? mergeObject(isObject(target) ? target : emptyObject(), patch) : patch
 }
@@ -16,8 +16,8 @@ export function mergeObject(target: JsonObject, patch: JsonObject): JsonObject {
 }
 
 /**
- * The keys of a document, every value null. Objects are followed `depth` levels down (0: all); lists, empty objects and
- * what lies deeper are null too, so that no value can be left.
+ * Returns a document's keys with every value replaced by null. Descends `depth` levels into objects (0 means all).
+ * Lists, empty objects and deeper levels also become null, so no value can leak.
  */
 export function subkeysOf(document: JsonObject, depth: number): JsonObject {
   const keys = emptyObject()

@@ -1,6 +1,6 @@
 /**
- * `metadata/`: what is known of a key, its settings, its folder, its end. Lists come in pages, as in OpenBao; so do
- * scans.
+ * The `metadata/` endpoints: read and update a key's metadata and settings, list folders, and delete keys. Lists and
+ * scans are paginated, as in OpenBao.
  */
 import { objectField } from '../../logical/fields.ts'
 import { pageFields } from '../../logical/paging.ts'
@@ -21,17 +21,17 @@ import { changeSettings, type KeySettings } from './versions.ts'
 const CUSTOM_METADATA = 'custom_metadata'
 
 export const METADATA: Description = {
-  about: 'What is known of a key: its versions and settings. A deletion takes the key with all its versions.',
+  about: "Reads or updates a key's metadata and settings. Delete removes the key and all its versions.",
   fields: {
     path: KEY_PATH,
     ...PAGE_FIELDS,
     ...SETTING_FIELDS,
-    custom_metadata: { type: 'map', about: 'Texts by name that are kept with the key.' },
+    custom_metadata: { type: 'map', about: 'Custom key-value pairs (strings) to store with the key.' },
   },
 }
 
 export const DETAILED_METADATA: Description = {
-  about: 'The names in a folder, and what is known of each key.',
+  about: 'Lists the keys in a folder with their metadata.',
   fields: { path: KEY_PATH, ...PAGE_FIELDS },
 }
 
@@ -50,7 +50,7 @@ export function metadataOperations(engine: Engine): Operations {
   }
 }
 
-/** `detailed-metadata/`: lists and scans with the metadata of each key beside. OpenBao's. */
+/** The `detailed-metadata/` endpoint, an OpenBao extension: lists and scans that include each key's metadata. */
 export function detailedMetadataOperations(engine: Engine): Operations {
   return {
     list: async ({ data }, path) => detailed(engine, path, await listed(engine, data, path)),
@@ -67,7 +67,7 @@ function scanned(engine: Engine, data: JsonObject, folder: string): Promise<stri
   return scanPage((below) => engine.keys.list(below), folder, pageFields(data))
 }
 
-/** A folder has no metadata, and no entry. */
+/** Adds `key_info` to a listing. Folders have no metadata, so they get no entry. */
 async function detailed(engine: Engine, folder: string, keys: readonly string[]): Promise<LogicalResponse> {
   if (keys.length === 0) return { kind: 'list', keys }
   const info = object({})
@@ -78,7 +78,7 @@ async function detailed(engine: Engine, folder: string, keys: readonly string[])
   return { kind: 'list', keys, more: object({ key_info: info }) }
 }
 
-/** A request that sets nothing makes no key, as in Vault. */
+/** Updates a key's settings. As in Vault, a request that sets nothing does not create the key. */
 async function update(engine: Engine, { data }: LogicalRequest, path: string): Promise<LogicalResponse> {
   const custom = objectField(data, CUSTOM_METADATA)
   const changes: Partial<KeySettings> = {

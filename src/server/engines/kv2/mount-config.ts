@@ -1,4 +1,4 @@
-/** The mount's own settings, as they lie at `config`: read once, kept, replaced after each durable write. */
+/** The mount-wide settings, stored at `config`. They are read once, cached, and replaced after each durable write. */
 import type { Storage } from '../../storage/index.ts'
 import { CONFIG_KEY, decodeConfig, encodeConfig } from './codec.ts'
 import { Turns } from '../../../base/concurrency/index.ts'

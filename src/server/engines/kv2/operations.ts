@@ -1,20 +1,20 @@
-/** What the operations of every API prefix are, and what they work with. */
+/** Types shared by the operation handlers of all API prefixes. */
 import type { Field, LogicalRequest, LogicalResponse, Operation } from '../../logical/index.ts'
 import type { KeyStore } from './key-store.ts'
 import type { MountConfigStore } from './mount-config.ts'
 import type { KeyMetadata, Transition } from './versions.ts'
 
-/** `path` is the key below the API prefix; of a list, the folder. */
+/** `path` is the key's path after the API prefix, or the folder for a list operation. */
 type OperationHandler = (request: LogicalRequest, path: string) => LogicalResponse | Promise<LogicalResponse>
 
-/** `update` is also `create`. */
+/** The handlers for one prefix. The `update` handler also serves `create`. */
 export type Operations = Readonly<Partial<Record<Exclude<Operation, 'create'>, OperationHandler>>>
 
-/** What every prefix but `config` has in its path. */
+/** The path parameter of every prefix except `config`. */
 export const KEY_PATH: Field = {
   type: 'string',
   in: 'path',
-  about: 'The key, or of a list the folder, with its slashes.',
+  about: 'The path of the key, or of the folder to list.',
 }
 
 export type ChangeVersions = (meta: KeyMetadata, now: number) => Transition
@@ -22,10 +22,10 @@ export type ChangeVersions = (meta: KeyMetadata, now: number) => Transition
 export interface Engine {
   readonly keys: KeyStore
   readonly config: MountConfigStore
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
-  /** Runs work on a key while no other such work on it runs. */
+  /** Runs `work` while holding the key's lock. */
   exclusively<T>(path: string, work: () => Promise<T>): Promise<T>
-  /** Changes a key if it is there and the change changes anything. */
+  /** Applies a change to a key. Does nothing if the key does not exist or the change is a no-op. */
   changeExisting(path: string, change: ChangeVersions): Promise<void>
 }

@@ -1,16 +1,16 @@
-/** The request fields that only this engine has. None of the errors names a submitted value (S10). */
+/** Parses the request fields specific to this engine. Error messages never include a submitted value (S10). */
 import { ExactNumber, type JsonValue } from '../../../base/json/index.ts'
 import { intField, objectField } from '../../logical/fields.ts'
 import { invalidRequest, type JsonObject } from '../../logical/index.ts'
 import type { Cas } from './versions.ts'
 
-/** Of a read. 0, which stands for the newest, unless the text is a positive version. */
+/** Returns the version to read. Returns 0, meaning the latest, unless the request has a positive version. */
 export function versionParameter(data: JsonObject): number {
   const version = data['version']
   return version === undefined ? 0 : Math.max(0, intField(data, 'version') ?? 0)
 }
 
-/** `options.cas`. One that is there and is no whole number is refused: to ignore it would drop the caller's guard. */
+/** Parses `options.cas`. A non-integer value is rejected, because ignoring it would silently disable check-and-set. */
 export function casParameter(data: JsonObject): Cas {
   const options = objectField(data, 'options')
   if (options === undefined || !Object.hasOwn(options, 'cas')) return { kind: 'unset' }
@@ -19,7 +19,10 @@ export function casParameter(data: JsonObject): Cas {
   return { kind: 'expect', version }
 }
 
-/** Whole numbers in a list, one number, or a text with commas. Empty when nothing is given. */
+/**
+ * Parses `versions`: a list of integers, one integer, or a comma-separated string. Returns an empty list if it is
+ * omitted.
+ */
 export function versionsParameter(data: JsonObject): readonly number[] {
   return itemsOf(data['versions'] ?? null).map((item) => {
     const version = wholeNumber(item)

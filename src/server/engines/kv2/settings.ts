@@ -1,4 +1,4 @@
-/** The settings that a mount and a key have alike, as requests give them. Only what is given is returned. */
+/** Parses the settings that mounts and keys have in common. Only the fields present in the request are returned. */
 import { boolField, intField, signedDurationField } from '../../logical/fields.ts'
 import { type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
 import type { MountConfig } from './versions.ts'
@@ -6,17 +6,18 @@ import type { MountConfig } from './versions.ts'
 export const SETTING_FIELDS: Fields = {
   max_versions: {
     type: 'int',
-    about: 'How many versions are kept; 0 leaves it to the mount, and there stands for 10.',
+    about: "Number of versions to keep. 0 uses the mount's setting, which defaults to 10.",
   },
-  cas_required: { type: 'bool', about: 'Whether every write must name the version that it expects to replace.' },
+  cas_required: { type: 'bool', about: 'Whether every write must use check-and-set (`cas`).' },
   delete_version_after: {
     type: 'duration',
-    about: 'After how long a version is deleted by itself; 0 for never, and of the mount a negative one as well.',
+    about:
+      'How long until a version is automatically deleted. 0 sets no limit. On the mount, a negative value turns this off for all keys.',
   },
 }
 
 const MAX_UINT32 = 4_294_967_295
-/** Vault holds durations as 64-bit nanoseconds. */
+/** Vault stores durations as 64-bit nanoseconds. */
 const MAX_SECONDS = 9_223_372_036
 
 /** @throws {LogicalError} */
@@ -37,7 +38,7 @@ export function settingsParameter(data: JsonObject): Partial<MountConfig> {
   }
 }
 
-/** What a merge patch takes away with null goes back to its default. */
+/** Returns the default value for each setting that a merge patch sets to null. */
 export function clearedSettings(data: JsonObject): Partial<MountConfig> {
   return {
     ...(data['max_versions'] === null ? { maxVersions: 0 } : {}),

@@ -1,25 +1,25 @@
 /**
- * From version 1 to version 2: what a mount holds without versions becomes version 1 of keys.
+ * Upgrades a mount from KV version 1 to version 2. Each unversioned secret becomes the first version of a key.
  *
- * Invariant: each secret moves in one commit, so at every moment it lies in one of the two places, also after a crash;
- * whatever is left is moved after the next start, by the first request. Until all is moved the mount serves nothing: a
- * secret that has not been moved yet would look absent.
+ * Invariant: each secret moves in one commit, so it is always in exactly one of the two formats, even after a crash.
+ * After a restart, the first request resumes the upgrade. The mount serves no requests until the upgrade finishes,
+ * because secrets that have not moved yet would appear to be missing.
  */
 import { type LogicalError, upgrading } from '../../logical/index.ts'
 import type { Write } from '../../storage/index.ts'
 import type { Engine } from './operations.ts'
 import { addVersion } from './versions.ts'
 
-/** Secrets without versions in the mount's own view. Nobody adds any more. */
+/** The unversioned secrets in the mount's view. No new ones are added during the upgrade. */
 export interface Unversioned {
   isEmpty(): boolean
   paths(): AsyncIterable<string>
-  /** JSON text of an object; `undefined` when it has been removed. */
+  /** Returns the secret as a JSON string, or `undefined` if it has been removed. */
   document(path: string): string | undefined
   removal(path: string): Write[]
 }
 
-/** Secrets that are on their way at the same time: their commits share one sync of the disk. */
+/** Number of secrets to move concurrently, so that their commits share one disk sync. */
 const BATCH = 256
 
 export class Upgrade {
@@ -39,7 +39,7 @@ export class Upgrade {
     return this.#state === 'done'
   }
 
-  /** Resolves when all is moved. */
+  /** Starts the upgrade unless it is running, and resolves when all secrets have been moved. */
   run(): Promise<void> {
     this.#running ??= this.#moveAll().finally(() => {
       this.#running = undefined
@@ -47,12 +47,15 @@ export class Upgrade {
     return this.#running
   }
 
-  /** Sees to it that the work goes on, and gives what to answer meanwhile. @throws what the last attempt failed with */
+  /**
+   * Makes sure that the upgrade is running, and returns the error for requests that arrive during it.
+   * @throws the error from the previous attempt, if it failed
+   */
   refusal(): LogicalError {
     const failure = this.#failure
     this.#failure = undefined
     if (failure !== undefined) throw failure
-    // Told to whoever asks next, who also makes it begin again.
+    // Save a failure for the next request to report. The request after that restarts the upgrade.
     this.run().catch((error: unknown) => {
       this.#failure = error instanceof Error ? error : new Error('the upgrade failed', { cause: error })
     })

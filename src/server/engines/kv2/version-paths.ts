@@ -1,4 +1,7 @@
-/** `delete/`, `undelete/` and `destroy/`: single versions of a key. What is not there is passed over. */
+/**
+ * The `delete/`, `undelete/` and `destroy/` endpoints, which act on specific versions. Missing keys and versions are
+ * ignored.
+ */
 import { type Description, invalidRequest } from '../../logical/index.ts'
 import { attributed } from './attribution.ts'
 import { type ChangeVersions, type Engine, KEY_PATH, type Operations } from './operations.ts'
@@ -7,12 +10,15 @@ import { destroy, softDelete, undelete } from './versions.ts'
 
 const FIELDS: Description['fields'] = {
   path: KEY_PATH,
-  versions: { type: 'int-list', about: 'The versions that are meant, by number.' },
+  versions: { type: 'int-list', about: 'The version numbers to operate on.' },
 }
 
-export const DELETE: Description = { about: 'Deletes versions; they can be brought back.', fields: FIELDS }
-export const UNDELETE: Description = { about: 'Brings deleted versions back.', fields: FIELDS }
-export const DESTROY: Description = { about: 'Takes versions away for good.', fields: FIELDS }
+export const DELETE: Description = {
+  about: 'Soft-deletes versions. They can be restored with undelete.',
+  fields: FIELDS,
+}
+export const UNDELETE: Description = { about: 'Restores deleted versions.', fields: FIELDS }
+export const DESTROY: Description = { about: 'Permanently destroys versions.', fields: FIELDS }
 
 export function deleteOperations(engine: Engine): Operations {
   return onVersions(engine, 'No version number provided', (versions) => (meta, now) => softDelete(meta, versions, now))

@@ -1,30 +1,31 @@
 /**
- * What happens to the versions of one key. Metadata and a moment in, metadata out.
+ * State transitions for the versions of one key. Each takes the metadata and the current time, and returns new
+ * metadata.
  *
- * Invariant: pure. No storage, no clock, nothing thrown, nothing changed in place: a `KeyMetadata` that someone holds
- * never changes under them. A transition that changes nothing returns the very metadata it was given.
+ * Invariant: all functions are pure. They use no storage or clock, never throw, and never modify a `KeyMetadata` in
+ * place. A transition that changes nothing returns the same metadata object.
  *
- * Times are unix milliseconds, durations whole seconds.
+ * Times are Unix milliseconds, and durations are whole seconds.
  */
 
 export interface MountConfig {
-  /** 0 leaves it to the key. */
+  /** 0 defers to the key's setting. */
   readonly maxVersions: number
   readonly casRequired: boolean
-  /** 0 leaves it to the key; negative switches it off for all keys. */
+  /** 0 defers to the key's setting. A negative value disables automatic deletion for all keys. */
   readonly deleteVersionAfter: number
 }
 
-/** `actor`, `operation` and `entity_id`, as the API shows them. Not known for what an older server wrote. */
+/** `actor`, `operation` and `entity_id`, as returned by the API. Missing for data written by older servers. */
 export type Attribution = Readonly<Record<string, string>>
 
 export interface VersionMetadata {
   readonly createdBy?: Attribution | undefined
   readonly createdTime: number
-  /** Reached: deleted. Ahead: will be. `undefined`: neither. */
+  /** When the version was or will be deleted. `undefined` if it is neither deleted nor scheduled for deletion. */
   readonly deletionTime: number | undefined
   readonly destroyed: boolean
-  /** The key's revision when the value was written; the stored value carries the same. */
+  /** The key's revision when this version was written. The stored value has the same revision. */
   readonly revision: number
 }
 
@@ -37,9 +38,9 @@ export interface KeySettings {
 }
 
 export interface KeyMetadata extends KeySettings {
-  /** Grows with every change, also when a key is deleted and made anew. */
+  /** Increases with every change, even across deleting and recreating the key. */
   readonly revision: number
-  /** 0 when there is metadata and no data yet. */
+  /** 0 if the key has metadata but no versions yet. */
   readonly currentVersion: number
   /** 0 until old versions start to be pruned. */
   readonly oldestVersion: number
@@ -55,16 +56,19 @@ export type CasResult = 'ok' | 'cas-required' | 'cas-mismatch'
 
 export interface Transition {
   readonly next: KeyMetadata
-  /** Versions whose stored values are to go. */
+  /** Versions whose stored values must be deleted. */
   readonly prune: readonly number[]
 }
 
-/** Versions kept when neither the key nor the mount says how many. */
+/** Number of versions to keep if neither the key nor the mount sets a limit. */
 const DEFAULT_MAX_VERSIONS = 10
 
 export const DEFAULT_CONFIG: MountConfig = { maxVersions: 0, casRequired: false, deleteVersionAfter: 0 }
 
-/** A deletion counts from its own millisecond on: whoever deletes and reads at once must not see the secret. */
+/**
+ * Returns a version's state. A deletion takes effect in the same millisecond, so a read right after a delete cannot see
+ * the secret.
+ */
 export function versionState(meta: KeyMetadata, version: number, now: number): VersionState {
   const found = meta.versions.get(version)
   if (found === undefined) return 'absent'
@@ -72,7 +76,10 @@ export function versionState(meta: KeyMetadata, version: number, now: number): V
   return found.deletionTime !== undefined && found.deletionTime <= now ? 'deleted' : 'live'
 }
 
-/** A deleted latest version still counts: then `cas` must name it, and 0 does not match. */
+/**
+ * Performs the check-and-set test. A deleted latest version is still the current version, so `cas` must equal it and 0
+ * does not match.
+ */
 export function checkCas(meta: KeyMetadata | undefined, config: MountConfig, cas: Cas): CasResult {
   if (cas.kind === 'unset') return config.casRequired || meta?.casRequired === true ? 'cas-required' : 'ok'
   return cas.version === (meta?.currentVersion ?? 0) ? 'ok' : 'cas-mismatch'
@@ -99,14 +106,14 @@ export function addVersion(meta: KeyMetadata | undefined, config: MountConfig, n
   return { next: { ...before, revision, currentVersion, oldestVersion, versions, updatedTime: now }, prune }
 }
 
-/** Versions that are deleted, destroyed or unknown stay as they are. */
+/** Soft-deletes versions. Versions that are already deleted, destroyed or unknown are left unchanged. */
 export function softDelete(meta: KeyMetadata, wanted: readonly number[], now: number): Transition {
   return changeVersions(meta, wanted, now, (version, known) =>
     versionState(meta, version, now) === 'live' ? { ...known, deletionTime: now } : known,
   )
 }
 
-/** The time to live starts anew for what comes back; what is destroyed cannot. */
+/** Restores deleted versions and restarts their automatic deletion timer. Destroyed versions cannot be restored. */
 export function undelete(meta: KeyMetadata, wanted: readonly number[], config: MountConfig, now: number): Transition {
   return changeVersions(meta, wanted, now, (_, known) =>
     known.destroyed ? known : { ...known, deletionTime: deletionTime(now, config, meta) },
@@ -121,13 +128,13 @@ export function destroy(meta: KeyMetadata, wanted: readonly number[], now: numbe
   return { next, prune: prune.map(([version]) => version) }
 }
 
-/** Makes the key, without versions, when there is none. */
+/** Updates a key's settings. If the key does not exist, creates it with no versions. */
 export function changeSettings(meta: KeyMetadata | undefined, changes: Partial<KeySettings>, now: number): Transition {
   const before = meta ?? emptyKey(now)
   return { next: { ...before, ...changes, revision: nextRevision(meta, now), updatedTime: now }, prune: [] }
 }
 
-/** The versions whose values are in storage. */
+/** Returns the versions whose values are in storage. */
 export function storedVersions(meta: KeyMetadata): number[] {
   return [...meta.versions.keys()].filter((version) => isKept(meta, version))
 }
@@ -154,18 +161,26 @@ function changeVersions(
   return { next: changed ? { ...meta, versions, revision: nextRevision(meta, now) } : meta, prune: [] }
 }
 
-/** The larger of the two limits counts, so a key cannot keep fewer than its mount does. */
+/**
+ * Returns the number of versions to keep. The larger limit wins, so a key cannot keep fewer versions than its mount.
+ */
 function versionsKept(config: MountConfig, key: KeySettings): number {
   const kept = Math.max(config.maxVersions, key.maxVersions)
   return kept === 0 ? DEFAULT_MAX_VERSIONS : kept
 }
 
-/** Moves when the window is full, also by many at once when the limit has been lowered; never back. */
+/**
+ * Returns the oldest version to keep. It advances once the limit is reached, possibly by several versions if the limit
+ * was lowered, and never decreases.
+ */
 function oldestKept(oldest: number, current: number, kept: number): number {
   return current - oldest >= kept ? current - kept + 1 : oldest
 }
 
-/** The shorter of the two times to live; none where either is switched off. */
+/**
+ * Returns the automatic deletion time, using the shorter of the mount's and the key's durations. `undefined` if either
+ * disables it or neither sets it.
+ */
 function deletionTime(from: number, config: MountConfig, key: KeySettings): number | undefined {
   const mount = config.deleteVersionAfter
   const own = key.deleteVersionAfter
@@ -174,7 +189,9 @@ function deletionTime(from: number, config: MountConfig, key: KeySettings): numb
   return from + seconds * 1000
 }
 
-/** Starts at the clock, so that a key made anew does not take the numbers of the one before it. */
+/**
+ * Returns the next revision. A new key starts at the current time, so a recreated key does not reuse its old revisions.
+ */
 function nextRevision(meta: KeyMetadata | undefined, now: number): number {
   return meta === undefined ? Math.max(1, now) : meta.revision + 1
 }

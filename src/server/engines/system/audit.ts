@@ -10,13 +10,13 @@ import {
 import { boolField, objectField, stringField } from '../../logical/fields.ts'
 import type { AuditPort } from './host.ts'
 
-const PATH: Field = { type: 'string', in: 'path', about: 'Where the device is, as it was enabled.' }
+const PATH: Field = { type: 'string', in: 'path', about: 'The path that the audit device is enabled at.' }
 
 export function auditRoutes(audit: AuditPort): Route[] {
   return [
     {
       pattern: /audit\/?/,
-      about: 'All audit devices.',
+      about: 'Lists the enabled audit devices.',
       fields: {},
       operations: {
         read: () => ({
@@ -34,13 +34,13 @@ export function auditRoutes(audit: AuditPort): Route[] {
     },
     {
       pattern: /audit\/(?<path>.+?)\/?/,
-      about: 'Enables an audit device, or ends it.',
+      about: 'Enables or disables an audit device.',
       fields: {
         path: PATH,
-        type: { type: 'string', about: '`file`, `socket` or `syslog`.' },
-        description: { type: 'string', about: 'For people.' },
-        options: { type: 'map', about: 'Settings of the device, by its type.' },
-        local: { type: 'bool', about: 'Kept and shown alone: there is no cluster.' },
+        type: { type: 'string', about: 'The device type: `file`, `socket` or `syslog`.' },
+        description: { type: 'string', about: 'A human-readable description.' },
+        options: { type: 'map', about: 'Options specific to the device type.' },
+        local: { type: 'bool', about: 'Stored but has no effect, because this server is not clustered.' },
       },
       operations: {
         update: (request, { path = '' }) => enable(audit, `${path}/`, request),
@@ -52,8 +52,8 @@ export function auditRoutes(audit: AuditPort): Route[] {
     },
     {
       pattern: /audit-hash\/(?<path>.+?)\/?/,
-      about: 'How a text stands in the log of a device.',
-      fields: { path: PATH, input: { type: 'string', about: 'The text.' } },
+      about: "Hashes a string the way it would appear in the device's audit log.",
+      fields: { path: PATH, input: { type: 'string', about: 'The string to hash.' } },
       operations: {
         update: ({ data }, { path = '' }) => {
           const input = stringField(data, 'input') ?? ''

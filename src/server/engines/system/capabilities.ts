@@ -1,4 +1,4 @@
-/** `sys/capabilities`, `-self` and `-accessor`. */
+/** Routes for `sys/capabilities`, `sys/capabilities-self` and `sys/capabilities-accessor`. */
 import {
   type Field,
   type Fields,
@@ -14,11 +14,11 @@ import {
 import { stringField, stringListField } from '../../logical/fields.ts'
 import type { SystemHost } from './host.ts'
 
-const TOKEN: Field = { type: 'string', about: 'The token that is meant.' }
-const ACCESSOR: Field = { type: 'string', about: 'The accessor of the token that is meant.' }
+const TOKEN: Field = { type: 'string', about: 'The token to check.' }
+const ACCESSOR: Field = { type: 'string', about: 'The accessor of the token to check.' }
 const PATHS: Fields = {
-  paths: { type: 'list', about: 'The paths that are asked about.' },
-  path: { type: 'list', about: 'The older name of paths.', deprecated: true },
+  paths: { type: 'list', about: 'The paths to check.' },
+  path: { type: 'list', about: 'Deprecated: use paths.', deprecated: true },
 }
 
 export function capabilityRoutes(host: SystemHost): Route[] {
@@ -33,18 +33,29 @@ export function capabilityRoutes(host: SystemHost): Route[] {
     operations: { update: (request) => answer(host, request, find(request)) },
   })
   return [
-    route('capabilities-self', { about: 'What the token that asks may do at paths.', fields: {} }, ({ caller }) => {
-      if (caller === undefined) throw permissionDenied()
-      return caller
-    }),
-    route('capabilities', { about: 'What a token may do at paths.', fields: { token: TOKEN } }, ({ data }) => {
-      const text = stringField(data, 'token') ?? ''
-      if (text === '') throw invalidRequest('no token found')
-      return known(host.tokenByText(text), 'invalid token')
-    }),
+    route(
+      'capabilities-self',
+      { about: "Returns the calling token's capabilities on the given paths.", fields: {} },
+      ({ caller }) => {
+        if (caller === undefined) throw permissionDenied()
+        return caller
+      },
+    ),
+    route(
+      'capabilities',
+      { about: "Returns a token's capabilities on the given paths.", fields: { token: TOKEN } },
+      ({ data }) => {
+        const text = stringField(data, 'token') ?? ''
+        if (text === '') throw invalidRequest('no token found')
+        return known(host.tokenByText(text), 'invalid token')
+      },
+    ),
     route(
       'capabilities-accessor',
-      { about: 'What the token with this accessor may do at paths.', fields: { accessor: ACCESSOR } },
+      {
+        about: "Returns a token's capabilities on the given paths, identifying the token by its accessor.",
+        fields: { accessor: ACCESSOR },
+      },
       ({ data }) => known(host.tokenByAccessor(stringField(data, 'accessor') ?? ''), 'invalid accessor'),
     ),
   ]

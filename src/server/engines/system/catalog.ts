@@ -1,4 +1,4 @@
-/** `sys/plugins/catalog`: the engines and auth methods that this server has of its own. Nothing can be added. */
+/** `sys/plugins/catalog`: the built-in secrets engines and auth methods. Plugins cannot be added. */
 import { type Field, invalidRequest, type JsonObject, type LogicalResponse, type Route } from '../../logical/index.ts'
 
 type PluginType = 'auth' | 'database' | 'secret'
@@ -9,7 +9,7 @@ const CATALOG: Readonly<Record<PluginType, readonly string[]>> = {
   secret: ['kv'],
 }
 
-const TYPE: Field = { type: 'string', in: 'path', about: '`auth`, `database` or `secret`.' }
+const TYPE: Field = { type: 'string', in: 'path', about: 'The plugin type: `auth`, `database` or `secret`.' }
 
 export function catalogRoutes(version: string): Route[] {
   const builtIn = `v${version}+builtin`
@@ -25,13 +25,15 @@ export function catalogRoutes(version: string): Route[] {
     deprecation_status: 'supported',
   })
   const refuse = (): LogicalResponse => {
-    throw invalidRequest('plugins cannot be registered: this server has its own engines and auth methods alone')
+    throw invalidRequest(
+      'plugins cannot be registered: this server supports only its built-in secrets engines and auth methods',
+    )
   }
   const list = (type: string): LogicalResponse => ({ kind: 'list', keys: namesOf(type) })
   return [
     {
       pattern: /plugins\/catalog\/?/,
-      about: 'The engines and auth methods of this server.',
+      about: 'Lists the built-in secrets engines and auth methods.',
       fields: {},
       operations: {
         read: () => ({
@@ -47,14 +49,14 @@ export function catalogRoutes(version: string): Route[] {
     },
     {
       pattern: /plugins\/catalog\/(?<type>[^/]+)\/?/,
-      about: 'Those of one type.',
+      about: 'Lists the built-in plugins of one type.',
       fields: { type: TYPE },
       operations: { list: (_, { type = '' }) => list(type), read: (_, { type = '' }) => list(type) },
     },
     {
       pattern: /plugins\/catalog\/(?<type>[^/]+)\/(?<name>[^/]+)/,
-      about: 'One of them. None can be added, changed or taken away: a write or a deletion is refused.',
-      fields: { type: TYPE, name: { type: 'string', in: 'path', about: 'Its name.' } },
+      about: 'Returns a built-in plugin. The catalog is read-only, so writes and deletes are rejected.',
+      fields: { type: TYPE, name: { type: 'string', in: 'path', about: 'The plugin name.' } },
       operations: {
         read: (_, { type = '', name = '' }) =>
           namesOf(type).includes(name)

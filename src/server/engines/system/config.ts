@@ -1,6 +1,6 @@
 /**
- * `sys/config/cors` and `sys/config/auditing/request-headers`: which web pages may ask this server, and which request
- * headers stand in the audit log. Both are empty at first, and need sudo.
+ * `sys/config/cors` and `sys/config/auditing/request-headers`: which browser origins may call this server, and which
+ * request headers are written to the audit log. Both are empty by default and require sudo.
  */
 import {
   invalidRequest,
@@ -11,15 +11,15 @@ import {
 } from '../../logical/index.ts'
 import { boolField, stringListField } from '../../logical/fields.ts'
 
-/** Whose pages may ask. `undefined`: nobody's. */
+/** The CORS settings. Without them, no cross-origin requests are allowed. */
 export interface CorsConfig {
   /** `['*']`, or origins as browsers send them: `https://example.com`. */
   readonly allowedOrigins: readonly string[]
-  /** Beside `CORS_HEADERS`. */
+  /** Headers allowed in addition to `CORS_HEADERS`. */
   readonly allowedHeaders: readonly string[]
 }
 
-/** By header name in lower case: whether its value is hashed. */
+/** Maps each lowercase header name to whether its value is hashed in the audit log. */
 export type AuditedHeaders = Readonly<Record<string, { readonly hmac: boolean }>>
 
 interface Settable<T> {
@@ -32,7 +32,7 @@ export interface ConfigPort {
   readonly auditedHeaders: Settable<AuditedHeaders>
 }
 
-/** Those of Vault, which its clients in browsers send. */
+/** Vault's default CORS headers, which browser-based Vault clients send. */
 export const CORS_HEADERS: readonly string[] = [
   'Content-Type',
   'X-Requested-With',
@@ -45,7 +45,7 @@ export const CORS_HEADERS: readonly string[] = [
   'Authorization',
   'X-Vault-Token',
 ]
-/** They hold tokens. */
+/** Headers that can contain tokens, and so are never written to the audit log. */
 const NEVER_LOGGED = new Set(['authorization', 'cookie', 'proxy-authorization', 'x-vault-token'])
 const HEADER_NAME = /^[!#$%&'*+.^_`|~\w-]+$/
 
@@ -57,10 +57,13 @@ export function configRoutes({ cors, auditedHeaders }: ConfigPort): Route[] {
   return [
     {
       pattern: /config\/cors/,
-      about: 'Which web pages may ask this server.',
+      about: 'Configures CORS: which browser origins may call this server.',
       fields: {
-        allowed_origins: { type: 'list', about: 'Origins as browsers send them, or `*` alone.' },
-        allowed_headers: { type: 'list', about: 'Headers that pages may send, beside those of this API.' },
+        allowed_origins: {
+          type: 'list',
+          about: 'The allowed origins, exactly as browsers send them, or a single `*` to allow all.',
+        },
+        allowed_headers: { type: 'list', about: 'Request headers to allow in addition to the standard Vault headers.' },
       },
       operations: {
         read: () => ({ kind: 'data', data: shownCors(cors.get()) }),
@@ -73,16 +76,16 @@ export function configRoutes({ cors, auditedHeaders }: ConfigPort): Route[] {
     },
     {
       pattern: /config\/auditing\/request-headers\/?/,
-      about: 'Which request headers stand in the audit log.',
+      about: 'Lists the request headers that are written to the audit log.',
       fields: {},
       operations: { read: () => ({ kind: 'data', data: { headers: shownHeaders(auditedHeaders.get()) } }) },
     },
     {
       pattern: /config\/auditing\/request-headers\/(?<header>[^/]+)/,
-      about: 'Whether a request header stands in the audit log.',
+      about: 'Configures whether a request header is written to the audit log.',
       fields: {
         header: { type: 'string', in: 'path', about: 'The name of the header.' },
-        hmac: { type: 'bool', about: 'Whether its value is hashed.' },
+        hmac: { type: 'bool', about: "Whether the header's value is hashed in the audit log." },
       },
       operations: {
         read: (_, { header: name = '' }) => {
@@ -107,7 +110,7 @@ function corsOf(data: JsonObject): CorsConfig {
     throw invalidRequest("to allow all origins the '*' must be the only value for allowed_origins")
   const allowedHeaders = stringListField(data, 'allowed_headers')?.filter((header) => header !== '') ?? []
   if (!allowedHeaders.every((header) => HEADER_NAME.test(header)))
-    throw invalidRequest('allowed_headers holds something that is no name of a header')
+    throw invalidRequest('allowed_headers contains an invalid header name')
   return { allowedOrigins, allowedHeaders }
 }
 
@@ -121,8 +124,8 @@ function shownCors(config: CorsConfig | null): JsonObject {
 }
 
 function withHeader(name: string, { data }: LogicalRequest): (now: AuditedHeaders) => AuditedHeaders {
-  if (!HEADER_NAME.test(name)) throw invalidRequest('this is no name of a header')
-  if (NEVER_LOGGED.has(name)) throw invalidRequest('this header is never logged: it carries the token')
+  if (!HEADER_NAME.test(name)) throw invalidRequest('invalid header name')
+  if (NEVER_LOGGED.has(name)) throw invalidRequest('this header cannot be audited because it can contain a token')
   const hmac = boolField(data, 'hmac') ?? false
   return (now) => ({ ...without(now, name), [name]: { hmac } })
 }

@@ -1,23 +1,22 @@
 /**
- * What the server tells of itself and its machine: `version-history`, `host-info`, `in-flight-req`,
- * `config/state/sanitized`, `internal/counters`, `replication/status`, `experiments`. Reads alone; no secret is among
- * it.
+ * Read-only endpoints with information about the server and its host: `version-history`, `host-info`, `in-flight-req`,
+ * `config/state/sanitized`, `internal/counters`, `replication/status` and `experiments`. None of them returns secrets.
  */
 import { type JsonObject, LogicalError, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { formatInstant } from '../../logical/duration.ts'
 import type { DurationSummary } from '../../logical/durations.ts'
 
 export interface FactsPort {
-  /** Those that served this store, the oldest first. Unix milliseconds. */
+  /** Returns the server versions that have run on this store, oldest first. `installed` is in Unix milliseconds. */
   versions(): readonly { readonly version: string; readonly installed: number }[]
-  /** What the server was started with: no secret, no path of a key. */
+  /** Returns the startup configuration, without secrets or key file paths. */
   config(): JsonObject
   underWay(): readonly RequestUnderWay[]
-  /** Since the process started. */
+  /** Returns the response counts since the process started. */
   answers(): readonly AnswerCount[]
-  /** That gave a token. */
+  /** Returns the number of logins that issued a token. */
   logins(): number
-  /** Of requests, of those on paths that ask for no token, and of audit entries. */
+  /** Returns duration summaries for authenticated requests, unauthenticated requests (`logins`) and audit writes. */
   times(): {
     readonly requests: DurationSummary
     readonly logins: DurationSummary
@@ -25,28 +24,28 @@ export interface FactsPort {
   }
   audit(): readonly { readonly path: string; readonly stored: number; readonly refused: number }[]
   mounts(): { readonly logical: number; readonly auth: number }
-  /** Of the process, in bytes. */
+  /** Returns the process's memory use, in bytes. */
   memory(): { readonly rss: number; readonly heapUsed: number }
   entities(): number
-  /** Service tokens, and those of them that have an end. */
+  /** Counts the service tokens, and how many of them have an expiry. */
   tokens(): TokenCount
-  /** As it was not long ago. */
+  /** Returns a recently cached result of `tokens`. */
   tokensLately(): TokenCount
   host(): JsonObject
 }
 
 export interface RequestUnderWay {
   readonly id: string
-  /** Unix milliseconds. */
+  /** The request's start time, in Unix milliseconds. */
   readonly start: number
   readonly address: string
   readonly port: number
-  /** As in a URL: `/v1/sys/mounts`. */
+  /** The URL path, for example `/v1/sys/mounts`. */
   readonly path: string
   readonly method: string
 }
 
-/** `status` is its class: `2xx`. */
+/** The number of responses for one operation and status class. `status` is the class, for example `2xx`. */
 export interface AnswerCount {
   readonly operation: string
   readonly status: string
@@ -69,28 +68,35 @@ export function factRoutes(facts: FactsPort, now: () => number): Route[] {
   return [
     {
       pattern: /version-history\/?/,
-      about: 'The versions that have served this store.',
+      about: 'Lists the server versions that have run on this store.',
       fields: {},
       operations: { list: () => history(facts) },
     },
-    reading(/host-info/, 'What the machine is, and how busy.', () =>
+    reading(/host-info/, 'Returns information about the host and its resource usage.', () =>
       data({ timestamp: formatInstant(now()), ...facts.host() }),
     ),
-    reading(/in-flight-req/, 'The requests under way.', () => ({ kind: 'document', data: inFlight(facts) })),
-    reading(/config\/state\/sanitized/, 'What the server was started with, without secrets.', () =>
+    reading(/in-flight-req/, 'Returns the requests that are in progress.', () => ({
+      kind: 'document',
+      data: inFlight(facts),
+    })),
+    reading(/config\/state\/sanitized/, "Returns the server's startup configuration, without secrets.", () =>
       data(facts.config()),
     ),
-    reading(/internal\/counters\/requests/, 'Nothing any more: Vault has removed what was here.', () => {
+    reading(/internal\/counters\/requests/, 'No longer available: Vault has removed this endpoint.', () => {
       throw new LogicalError('unsupported-path', 'The functionality has been removed on this path', 'bare')
     }),
-    reading(/internal\/counters\/tokens/, 'How many service tokens there are.', () =>
+    reading(/internal\/counters\/tokens/, 'Returns the number of service tokens.', () =>
       data({ counters: { service_tokens: { total: facts.tokens().stored } } }),
     ),
-    reading(/internal\/counters\/entities/, 'How many entities there are.', () =>
+    reading(/internal\/counters\/entities/, 'Returns the number of entities.', () =>
       data({ counters: { entities: { total: facts.entities() } } }),
     ),
-    reading(/replication\/status/, 'Says that there is no replication.', () => data({ mode: 'disabled' })),
-    reading(/experiments/, 'Experiments that can be switched on: none.', () => data({ available: [], enabled: [] })),
+    reading(/replication\/status/, 'Returns the replication status, which is always disabled.', () =>
+      data({ mode: 'disabled' }),
+    ),
+    reading(/experiments/, 'Lists the available experiments. This server has none.', () =>
+      data({ available: [], enabled: [] }),
+    ),
   ]
 }
 

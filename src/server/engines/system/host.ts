@@ -1,5 +1,6 @@
 /**
- * What the system backend asks of the core. An interface, so that `sys/` can be read and tested without one.
+ * The interface that the system backend needs from the core. It allows `sys/` to be understood and tested without a
+ * core.
  */
 import type { JsonObject, LoginName, TokenEntry } from '../../logical/index.ts'
 import type { UserLockoutConfig } from '../../logical/user-lockout.ts'
@@ -10,34 +11,37 @@ import type { FactsPort } from './facts.ts'
 import type { ConfigPort } from './config.ts'
 import type { LoggersPort } from './loggers.ts'
 
-/** What can be tuned of a mount. TTLs in seconds, 0 inherits. */
+/** The tunable settings of a mount. TTLs are in seconds, and 0 inherits the system value. */
 export interface MountConfig {
   readonly defaultLeaseTtl: number
   readonly maxLeaseTtl: number
-  /** Kept and shown; there is no cache in front of a mount that it could switch off. */
+  /** Stored and returned, but has no effect because there is no mount-level cache to disable. */
   readonly forceNoCache: boolean
   readonly listingVisibility: '' | 'hidden' | 'unauth'
-  /** Names of top-level fields that stand in clear in the audit log. */
+  /** Top-level fields that are written to the audit log in plaintext. */
   readonly auditNonHmacRequestKeys: readonly string[]
   readonly auditNonHmacResponseKeys: readonly string[]
-  /** For plugins that read or answer headers of their own: kept and shown. */
+  /** Stored and returned, but unused. In Vault these apply to plugins that read or set their own headers. */
   readonly passthroughRequestHeaders: readonly string[]
   readonly allowedResponseHeaders: readonly string[]
-  /** Auth mounts only; empty is `default-service`. */
+  /** Auth mounts only. Empty means `default-service`. */
   readonly tokenType: string
-  /** Auth mounts only, and only where it is tuned: `UNTUNED_USER_LOCKOUT` and what was asked for. */
+  /** Auth mounts only, and set only after tuning: `UNTUNED_USER_LOCKOUT` with the tuned values applied. */
   readonly userLockout?: UserLockoutConfig
 }
 
-/** A mount as `sys/mounts` and `sys/auth` speak of it. */
+/** A mount as seen by `sys/mounts` and `sys/auth`. */
 export interface MountView {
-  /** With trailing slash, without `auth/`. */
+  /** The mount path, with a trailing slash and without the `auth/` prefix. */
   readonly path: string
   readonly type: string
   readonly description: string
   readonly accessor: string
   readonly uuid: string
-  /** These three mean something in a cluster or with a hardware module: kept and shown, as Vault does without one. */
+  /**
+   * These three flags matter only with a cluster or an HSM. They are stored and returned but have no effect, as in a
+   * Vault without either.
+   */
   readonly local: boolean
   readonly sealWrap: boolean
   readonly externalEntropyAccess: boolean
@@ -50,7 +54,7 @@ export interface MountsPort {
   get(path: string): MountView | undefined
   enable(mount: Omit<MountView, 'accessor' | 'uuid'>): Promise<void>
   disable(path: string): Promise<void>
-  /** `decide` may refuse by throwing; it is shown the mount as it is by then. */
+  /** Updates a mount. `decide` receives the mount's latest state and can throw to cancel the update. */
   change(
     path: string,
     decide: (view: MountView) => Partial<Pick<MountView, 'description' | 'config' | 'options'>>,
@@ -58,21 +62,21 @@ export interface MountsPort {
 }
 
 export interface AuditDeviceView {
-  /** With trailing slash. */
+  /** The device path, with a trailing slash. */
   readonly path: string
   readonly type: string
   readonly description: string
   readonly options: Readonly<Record<string, string>>
-  /** Not replicated. Kept and shown, and means nothing here. Absent: false. */
+  /** Vault's "do not replicate" flag. Stored and returned, but has no effect. Default: false. */
   readonly local?: boolean
 }
 
 export interface AuditPort {
   list(): readonly AuditDeviceView[]
-  /** Warnings for whoever asked. */
+  /** Enables an audit device and returns any warnings for the client. */
   enable(device: AuditDeviceView): Promise<readonly string[]>
   disable(path: string): Promise<void>
-  /** `undefined` when there is no such device. */
+  /** Hashes `input` as the device at `path` would. Returns `undefined` if the device does not exist. */
   hash(path: string, input: string): string | undefined
 }
 
@@ -84,11 +88,11 @@ export type LeasePort = Pick<TokenLeases, 'find' | 'namesBelow' | 'revoke' | 're
 
 export interface ToolsPort {
   random(bytes: number): Buffer
-  /** `algorithm` is one of Node's names. */
+  /** `algorithm` is a Node.js hash name, such as `sha256`. */
   digest(algorithm: string, input: Uint8Array): Buffer
 }
 
-/** What `sys/plenum/status` tells. Times in unix milliseconds. */
+/** Provides the data for `sys/plenum/status`. Times are in Unix milliseconds. */
 export interface StatusPort {
   about(): AboutView
   auditDevices(): readonly AuditDeviceStatusView[]
@@ -110,19 +114,19 @@ export interface AuditDeviceStatusView {
   readonly refused: number
   readonly failingSince: number | undefined
   readonly lastFailure: { readonly reason: string; readonly time: number } | undefined
-  /** In bytes; `undefined` where it is not known, or where there is none. */
+  /** Disk space in bytes. A value is `undefined` if it is unknown or does not apply. */
   readonly disk:
     | { readonly free: number | undefined; readonly reserve: number; readonly held: number | undefined }
     | undefined
 }
 
 export interface LockoutPort {
-  /** Who is locked out now. Sorted. */
+  /** Returns the names that are currently locked out, sorted. */
   locked(): readonly LoginName[]
   unlock(accessor: string, alias: string): void
 }
 
-/** The key that encrypts what is written now, and when it is replaced. Times in unix milliseconds. */
+/** Access to the active encryption key and its rotation settings. Times are in Unix milliseconds. */
 export interface KeysPort {
   active(): { readonly term: number; readonly installed: number; readonly encryptions: number }
   rotation(): RotationView
@@ -133,30 +137,34 @@ export interface KeysPort {
 export interface RotationView {
   readonly enabled: boolean
   readonly maxOperations: number
-  /** Milliseconds; 0 for none. */
+  /** The rotation interval in milliseconds. 0 disables time-based rotation. */
   readonly interval: number
 }
 
-/** All methods throw Vault's refusals. */
+/** Rekey operations. All methods throw errors with Vault's messages. */
 export interface RekeyPort extends Rekey {
-  /** One a key, in their order. */
+  /** Parses PGP keys and returns one recipient per key, in the same order. */
   readPgpKeys(keys: readonly string[]): Promise<readonly PgpRecipient[]>
-  /** `undefined` when no shares are kept. */
+  /** Returns the backed-up key shares, or `undefined` if there are none. */
   backup(): ShareBackup | undefined
   forgetBackup(): Promise<void>
 }
 
-/** Takes a PGP key as text. All methods throw Vault's refusals. */
+/**
+ * Root token generation, where `startFor` accepts a PGP key as a string. All methods throw errors with Vault's
+ * messages.
+ */
 export interface RootGenerationPort extends Omit<RootGeneration, 'startFor'> {
   startFor(pgpKey: string): Promise<RootGenerationStatus>
 }
 
 export interface SnapshotsPort {
-  /** Nothing is held before the first byte is asked for. */
+  /** Streams a snapshot. No resources are held until the first chunk is read. */
   save(): AsyncIterable<Uint8Array>
   /**
-   * Replaces the store; the server is sealed when it resolves. `force`: also by a snapshot of other unseal keys.
-   * @throws {LogicalError} 400 for a snapshot that cannot be taken; nothing has changed then
+   * Replaces the store with a snapshot and leaves the server sealed. `force` allows a snapshot with different unseal
+   * keys.
+   * @throws {LogicalError} 400 if the snapshot is rejected, in which case nothing has changed
    */
   restore(upload: AsyncIterable<Uint8Array>, force: boolean): Promise<void>
 }
@@ -191,32 +199,34 @@ export interface SystemHost {
   readonly quotas: QuotasPort
   readonly config: ConfigPort
   readonly status: StatusPort
-  /** `undefined` where the program keeps no log. */
+  /** `undefined` if the host program has no log. */
   readonly loggers: LoggersPort | undefined
   /** System-wide lease TTLs in seconds, for tuning reads. */
   readonly leaseTtl: LeaseTtl
   tokenByText(token: string): TokenEntry | undefined
   tokenByAccessor(accessor: string): TokenEntry | undefined
-  /** Sorted; `['root']`, `['deny']`, or what the policies allow. */
+  /** Returns the token's capabilities on `path`, sorted: `['root']`, `['deny']`, or those that its policies grant. */
   capabilities(token: TokenEntry, path: string): readonly string[]
-  /** What the token's policies say, path by path. */
+  /** Returns the combined rules of the token's policies, by path. */
   rules(token: TokenEntry): ResultantRules
-  /** Whether the token may do anything at or below a mount's path (`auth/` included). */
+  /** Checks whether the token has any capability at or under a mount path (including the `auth/` prefix). */
   sees(token: TokenEntry, mountPath: string): boolean
-  /** The OpenAPI document of what a token may see; without one, of nothing that was mounted (S50). */
+  /**
+   * Returns the OpenAPI document for the mounts that the token can see. Without a token, it includes no mounts (S50).
+   */
   openApi(token: TokenEntry | undefined): JsonObject
-  /** The secret or auth mount a path lies in, with its full path. */
+  /** Returns the secrets or auth mount that contains `path`, with the mount's full path. */
   mountOf(path: string): { readonly view: MountView; readonly fullPath: string } | undefined
   readonly wrapping: WrappingPort
   readonly leases: LeasePort
   readonly tools: ToolsPort
   readonly snapshots: SnapshotsPort
-  /** Unix milliseconds. */
+  /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
   /**
-   * Gives a mount another path. Both as in a request path (`auth/` included), with trailing slash. When it resolves, all
-   * that was given out under the old path is revoked.
-   * @throws {LogicalError} when `from` is no mount that can move, or `to` is not free
+   * Moves a mount. Both paths are full request paths (including `auth/`) with a trailing slash. Resolves after
+   * everything issued under the old path has been revoked.
+   * @throws {LogicalError} if `from` is not a movable mount, or `to` is unavailable
    */
   remount(from: string, to: string): Promise<void>
   uuid(): string

@@ -1,8 +1,8 @@
 /**
- * The system backend, `sys/`: mounts, policies, capabilities, audit devices, wrapping, leases, tools, sealing.
+ * The system backend, `sys/`: mounts, policies, capabilities, audit devices, wrapping, leases, tools and sealing.
  *
- * It holds no state: what it reads and changes belongs to the core (`host.ts`) and to the policy store. The endpoints
- * that answer without a token while sealed (health, init, unseal, ...) are not here but in `core/status.ts`.
+ * It is stateless: its data belongs to the core (`host.ts`) and the policy store. The endpoints that need no token and
+ * work while sealed (health, init, unseal, ...) are in `core/status.ts`.
  */
 import { type Backend, type JsonObject, router } from '../../logical/index.ts'
 import type { PolicyStore } from '../../policy/index.ts'
@@ -32,14 +32,14 @@ import { uiRoutes } from './ui.ts'
 import { lockedUserRoutes } from './user-lockout.ts'
 import { wrappingRoutes } from './wrapping.ts'
 
-/** `auth` itself may be read without sudo, what lies below it may not be touched. */
+/** Paths that require sudo. Reading `auth` itself does not, but every path under it does. */
 const SUDO =
   /^(?:auth\/.+|audit(?:\/.*)?|seal|step-down|remount|config\/(?:cors|auditing\/.*|ui\/headers(?:\/.*)?|state\/sanitized)|in-flight-req|loggers(?:\/.*)?|plugins\/catalog\/.+|rotate(?:\/.*)?|raw(?:\/.*)?|rekey(?:-recovery-key)?\/.*|generate-root\/.*|storage\/raft\/snapshot(?:-.*)?)$/
-/** They look at the token themselves. */
+/** Paths that skip the pipeline's authentication. Their handlers check the token themselves where needed. */
 const UNAUTHENTICATED =
   /^(?:internal\/(?:ui\/(?:mounts(?:\/.*)?|namespaces)|specs\/openapi)|wrapping\/lookup|replication\/status)$/
 
-/** `passwordPolicies` is where those rest. */
+/** `passwordPolicies` is the storage view for password policies. */
 export function createSystem(host: SystemHost, policies: PolicyStore, passwordPolicies: Storage): Backend {
   const handle = router([
     ...mountRoutes(host),
@@ -58,7 +58,7 @@ export function createSystem(host: SystemHost, policies: PolicyStore, passwordPo
     ...generateRootRoutes(host.rootGeneration),
     {
       pattern: /ha-status/,
-      about: 'The nodes: this one.',
+      about: 'Lists the cluster nodes. This server is always the only node.',
       fields: {},
       operations: { read: () => ({ kind: 'data', data: { nodes: [nodeOf(host)] } }) },
     },
@@ -73,7 +73,7 @@ export function createSystem(host: SystemHost, policies: PolicyStore, passwordPo
     ...(host.loggers === undefined ? [] : loggerRoutes(host.loggers)),
     {
       pattern: /seal|step-down/,
-      about: 'Seals the server. There is no other node that a step down would give way to: it does nothing.',
+      about: '`seal` seals the server. `step-down` does nothing, because there is no other node.',
       fields: {},
       operations: {
         update: async ({ path }) => {
@@ -85,7 +85,7 @@ export function createSystem(host: SystemHost, policies: PolicyStore, passwordPo
   ])
   return {
     type: 'system',
-    about: 'The server itself: mounts, policies, audit devices, leases, keys.',
+    about: 'Manages the server: mounts, policies, audit devices, leases and keys.',
     isUnauthenticated: (path) => UNAUTHENTICATED.test(path),
     needsSudo: (path) => SUDO.test(path) || LEASE_SUDO.test(path),
     exists: () => undefined,
@@ -93,7 +93,7 @@ export function createSystem(host: SystemHost, policies: PolicyStore, passwordPo
   }
 }
 
-/** The one node there is, which has no others to tell an address. */
+/** Describes this node. Its addresses are empty, because there are no other nodes to advertise them to. */
 function nodeOf({ node }: SystemHost): JsonObject {
   return {
     hostname: node.hostname,

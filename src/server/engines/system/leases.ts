@@ -1,6 +1,6 @@
 /**
- * `sys/leases` and its older spellings (`sys/renew`, `sys/revoke`, ...): one table, so that both have the same checks
- * (S17). What a lease is here is `token/leases.ts`.
+ * `sys/leases` and its legacy aliases (`sys/renew`, `sys/revoke`, ...). They share one route table, so that both get
+ * the same checks (S17). Leases are implemented in `token/leases.ts`.
  */
 import {
   type Field,
@@ -16,38 +16,42 @@ import { formatInstant } from '../../logical/duration.ts'
 import { stringField } from '../../logical/fields.ts'
 import type { LeasePort, SystemHost } from './host.ts'
 
-/** Whoever may end or see what others have. */
+/** Lease paths that require sudo, because they list or revoke other clients' leases. */
 export const LEASE_SUDO: RegExp =
   /^(?:leases(?:\/count)?|leases\/lookup\/.*|(?:leases\/)?revoke-(?:prefix|force)(?:\/.*)?)$/
 
-const LEASE_ID: Field = { type: 'string', about: 'The lease that is meant.' }
-const URL_LEASE_ID: Field = { type: 'string', in: 'path', about: 'The lease that is meant; counts before lease_id.' }
-const PREFIX: Field = { type: 'string', in: 'path', about: 'The path that made the leases, or the beginning of it.' }
-const TYPE: Field = { type: 'string', in: 'query', about: '`irrevocable`, the only one that can be asked for.' }
+const LEASE_ID: Field = { type: 'string', about: 'The lease ID.' }
+const URL_LEASE_ID: Field = { type: 'string', in: 'path', about: 'The lease ID. Takes precedence over lease_id.' }
+const PREFIX: Field = {
+  type: 'string',
+  in: 'path',
+  about: 'The path that created the leases, or a prefix of that path.',
+}
+const TYPE: Field = { type: 'string', in: 'query', about: 'The lease type. Only `irrevocable` is supported.' }
 
 export function leaseRoutes({ leases, now }: SystemHost): Route[] {
   return [
     {
       pattern: /leases/,
-      about: 'Leases that could not be ended.',
+      about: 'Lists the leases that could not be revoked.',
       fields: { type: TYPE },
       operations: { read: (request) => irrevocable(request, { leases: [] }) },
     },
     {
       pattern: /leases\/count/,
-      about: 'How many leases could not be ended.',
+      about: 'Counts the leases that could not be revoked.',
       fields: { type: TYPE },
       operations: { read: (request) => irrevocable(request, { counts: {} }) },
     },
     {
       pattern: /leases\/lookup/,
-      about: 'What is known of a lease.',
+      about: 'Returns the properties of a lease.',
       fields: { lease_id: LEASE_ID },
       operations: { update: (request) => lookup(leases, request, now()) },
     },
     {
       pattern: /leases\/lookup\/(?<prefix>.*)/,
-      about: 'The leases below a path.',
+      about: 'Lists the leases under a path.',
       fields: { prefix: PREFIX },
       operations: {
         list: async (_, { prefix = '' }) => ({ kind: 'list', keys: await leases.namesBelow(prefix) }),
@@ -55,13 +59,13 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
     },
     {
       pattern: /(?:leases\/)?renew(?:\/(?<url_lease_id>.+))?/,
-      about: 'Renews a lease: refused for those of tokens, which are renewed at auth/token.',
+      about: 'Renews a lease. Token leases are rejected: renew tokens through auth/token.',
       fields: { url_lease_id: URL_LEASE_ID, lease_id: LEASE_ID },
       operations: { update: (request, parameters) => renew(leases, leaseId(request, parameters)) },
     },
     {
       pattern: /(?:leases\/)?revoke(?:\/(?<url_lease_id>.+))?/,
-      about: 'Ends a lease, and what it was for.',
+      about: 'Revokes a lease and its token.',
       fields: { url_lease_id: URL_LEASE_ID, lease_id: LEASE_ID },
       operations: {
         update: async (request, parameters) => {
@@ -71,9 +75,10 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
       },
     },
     {
-      // Force means: forget the lease even if the backend cannot end it. Here it always can.
+      // In Vault, `revoke-force` drops a lease even if its backend fails to revoke it. That cannot happen here, so both
+      // paths behave the same.
       pattern: /(?:leases\/)?revoke-(?:prefix|force)\/(?<prefix>.+?)\/?/,
-      about: 'Ends all leases below a path.',
+      about: 'Revokes all leases under a path.',
       fields: { prefix: PREFIX },
       operations: {
         update: async (_, { prefix = '' }) => {
@@ -84,7 +89,7 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
     },
     {
       pattern: /leases\/tidy/,
-      about: 'Takes away what leases that are gone have left behind.',
+      about: 'Cleans up records left by expired or revoked leases.',
       fields: {},
       operations: {
         update: async () => {
@@ -96,7 +101,7 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
   ]
 }
 
-/** The path names the lease before the body does. */
+/** Returns the request's lease ID. An ID in the URL takes precedence over one in the body. */
 function leaseId({ data }: LogicalRequest, { url_lease_id: id }: PathParameters): string {
   const leaseId = id ?? stringField(data, 'lease_id') ?? ''
   if (leaseId === '') throw invalidRequest('lease_id must be specified')
@@ -122,14 +127,14 @@ function leaseData(id: string, entry: TokenEntry, now: number): JsonObject {
   }
 }
 
-/** Every lease here is a token's, and those are renewed at `auth/token`. */
+/** Always fails: every lease on this server belongs to a token, and tokens are renewed through `auth/token`. */
 function renew(leases: LeasePort, id: string): never {
   throw invalidRequest(
     leases.find(id) === undefined ? 'lease not found' : 'tokens cannot be renewed through this endpoint',
   )
 }
 
-/** Leases that could not be ended. To end a token takes only the store, so there are none. */
+/** Reports irrevocable leases. There are never any, because revoking a token involves only the local store. */
 function irrevocable({ data }: LogicalRequest, none: JsonObject): LogicalResponse {
   if (stringField(data, 'type') !== 'irrevocable') return { kind: 'none' }
   return { kind: 'data', data: { lease_count: 0, ...none } }

@@ -1,6 +1,6 @@
 /**
- * `sys/loggers`: how much the server's own log tells, part by part, until it ends or reads its configuration anew.
- * Needs sudo. There only where the program that runs the server keeps a log.
+ * `sys/loggers`: changes the log level of each server component until the server stops or reloads its configuration.
+ * Requires sudo. Available only if the host program has a log.
  */
 import { invalidRequest, type Field, type JsonObject, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
@@ -8,13 +8,15 @@ import { stringField } from '../../logical/fields.ts'
 export type LoggerLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error'
 
 export interface LoggersPort {
-  /** By the name of the part. */
+  /** Returns the log level of each component, by name. */
   levels(): Readonly<Record<string, LoggerLevel>>
-  /** Without a level: as the configuration says. Without a part: all of them. */
+  /**
+   * Sets a log level. An `undefined` level restores the configured one. If `part` is omitted, all components change.
+   */
   setLevel(level: LoggerLevel | undefined, part?: string): void
 }
 
-/** Vault's words for them. */
+/** The level names that Vault accepts. */
 const LEVELS: ReadonlyMap<string, LoggerLevel> = new Map([
   ['trace', 'trace'],
   ['debug', 'debug'],
@@ -26,8 +28,8 @@ const LEVELS: ReadonlyMap<string, LoggerLevel> = new Map([
   ['err', 'error'],
 ])
 
-const NAME: Field = { type: 'string', in: 'path', about: 'The part of the server, by the name that its lines bear.' }
-const LEVEL: Field = { type: 'string', about: '`trace`, `debug`, `info`, `warn` or `error`.' }
+const NAME: Field = { type: 'string', in: 'path', about: 'The logger name, as it appears in log lines.' }
+const LEVEL: Field = { type: 'string', about: 'The log level: `trace`, `debug`, `info`, `warn` or `error`.' }
 
 export function loggerRoutes(loggers: LoggersPort): Route[] {
   const levelOf = (part: string): LoggerLevel | undefined => {
@@ -43,7 +45,7 @@ export function loggerRoutes(loggers: LoggersPort): Route[] {
   return [
     {
       pattern: /loggers\/?/,
-      about: 'How much each part of the server tells in its log.',
+      about: 'Reads, sets or resets the log level of all loggers.',
       fields: { level: LEVEL },
       operations: {
         read: () => ({ kind: 'data', data: { ...loggers.levels() } }),
@@ -53,12 +55,12 @@ export function loggerRoutes(loggers: LoggersPort): Route[] {
     },
     {
       pattern: /loggers\/(?<name>[^/]+)/,
-      about: 'How much one part of the server tells in its log.',
+      about: 'Reads, sets or resets the log level of one logger.',
       fields: { name: NAME, level: LEVEL },
       operations: {
         read: (_, { name = '' }) => {
           const level = levelOf(name)
-          // As Vault: of a part that there is not, nothing.
+          // An unknown logger returns an empty object, as in Vault.
           return { kind: 'data', data: level === undefined ? {} : { [name]: level } }
         },
         update: ({ data }, { name = '' }) => change(wantedLevel(data), name),

@@ -1,6 +1,6 @@
 /**
- * `sys/metrics`: counts in Vault's JSON, or in the text that Prometheus reads. Names are Vault's where it has one for
- * the same thing.
+ * `sys/metrics`: server metrics in Vault's JSON format or the Prometheus text format. Metrics that Vault also has use
+ * Vault's names.
  */
 import {
   invalidRequest,
@@ -15,7 +15,7 @@ import type { FactsPort, TokenCount } from './facts.ts'
 import { labelsText } from '../../../base/text/exposition.ts'
 
 interface Named {
-  /** With dots, as in Vault's JSON. */
+  /** The dot-separated name, as in Vault's JSON format. */
   readonly name: string
   readonly help: string
 }
@@ -27,7 +27,7 @@ export type Metric = Named &
         readonly value: number
         readonly labels: Readonly<Record<string, string>>
       }
-    /** In ms. */
+    /** A summary of durations, in milliseconds. */
     | { readonly kind: 'summary'; readonly summary: DurationSummary }
   )
 
@@ -43,8 +43,10 @@ export function metricsRoutes(facts: FactsPort, now: () => number): Route[] {
   return [
     {
       pattern: /metrics/,
-      about: 'Counts, for those who watch the server.',
-      fields: { format: { type: 'string', in: 'query', about: '`prometheus`, or nothing for JSON.' } },
+      about: 'Returns server metrics for monitoring.',
+      fields: {
+        format: { type: 'string', in: 'query', about: 'The output format: `prometheus`, or omit it for JSON.' },
+      },
       operations: { read },
     },
   ]
@@ -66,38 +68,55 @@ function metricsOf(facts: FactsPort, { stored, expiring }: TokenCount): readonly
   const { logical, auth } = facts.mounts()
   const { rss, heapUsed } = facts.memory()
   const devices = facts.audit()
-  const mounts = 'Mounts of a kind.'
+  const mounts = 'Number of mounts, by type.'
   return [
     gauge('vault.core.unsealed', '1 while the server is unsealed.', 1),
-    gauge('vault.core.active', '1: there is one node.', 1),
-    gauge('vault.core.in_flight_requests', 'Requests under way.', facts.underWay().length),
+    gauge('vault.core.active', 'Always 1, because this server is the only node.', 1),
+    gauge('vault.core.in_flight_requests', 'Number of requests in progress.', facts.underWay().length),
     gauge('vault.core.mount_table.num_entries', mounts, logical, { type: 'logical' }),
     gauge('vault.core.mount_table.num_entries', mounts, auth, { type: 'auth' }),
     gauge('vault.token.count', 'Live service tokens, counted once a minute.', stored),
     gauge('vault.expire.num_leases', 'Tokens that expire, counted once a minute.', expiring),
-    gauge('vault.identity.num_entities', 'Entities.', facts.entities()),
-    gauge('vault.runtime.sys_bytes', 'Memory of the process.', rss),
-    gauge('vault.runtime.alloc_bytes', 'Memory in use by the heap.', heapUsed),
-    summary('vault.core.handle_request', 'Requests with a token, ms.', times.requests),
-    summary('vault.core.handle_login_request', 'Logins, and other requests that need no token, ms.', times.logins),
-    summary('vault.audit.log_request', 'Entries of requests until devices have them, ms.', times.audit.requests),
-    summary('vault.audit.log_response', 'Entries of answers until devices have them, ms.', times.audit.responses),
+    gauge('vault.identity.num_entities', 'Number of identity entities.', facts.entities()),
+    gauge('vault.runtime.sys_bytes', 'Resident memory of the process, in bytes.', rss),
+    gauge('vault.runtime.alloc_bytes', 'Heap memory in use, in bytes.', heapUsed),
+    summary('vault.core.handle_request', 'Duration of authenticated requests, in milliseconds.', times.requests),
+    summary(
+      'vault.core.handle_login_request',
+      'Duration of logins and other unauthenticated requests, in milliseconds.',
+      times.logins,
+    ),
+    summary(
+      'vault.audit.log_request',
+      'Time to write a request entry to the audit devices, in milliseconds.',
+      times.audit.requests,
+    ),
+    summary(
+      'vault.audit.log_response',
+      'Time to write a response entry to the audit devices, in milliseconds.',
+      times.audit.responses,
+    ),
     ...facts
       .answers()
       .map(({ operation, status, count }) =>
-        counter('vault.core.answers', 'Requests answered since the process started.', count, { operation, status }),
+        counter('vault.core.answers', 'Responses sent since the process started.', count, { operation, status }),
       ),
-    counter('vault.core.logins', 'Logins that gave a token.', facts.logins()),
+    counter('vault.core.logins', 'Logins that issued a token.', facts.logins()),
     ...devices.map(({ path, stored: taken }) =>
-      counter('vault.audit.log_entries', 'Entries that a device took since the unseal.', taken, { device: path }),
+      counter('vault.audit.log_entries', 'Entries written to an audit device since the last unseal.', taken, {
+        device: path,
+      }),
     ),
     ...devices.map(({ path, refused }) =>
-      counter('vault.audit.log_failures', 'Entries that a device did not take.', refused, { device: path }),
+      counter('vault.audit.log_failures', 'Entries that an audit device failed to write.', refused, { device: path }),
     ),
   ]
 }
 
-/** Vault's shape. Counters are totals since the process started; summaries are of what was lately. */
+/**
+ * Formats metrics in Vault's JSON format. Counters are totals since the process started, and summaries cover a recent
+ * window.
+ */
 export function inJson(metrics: readonly Metric[], now: number): JsonObject {
   const seconds = new Date(now).toISOString().slice(0, 19).replace('T', ' ')
   const of = (kind: Metric['kind'], show: (metric: Metric) => JsonObject): JsonObject[] =>
@@ -123,7 +142,7 @@ function shown(metric: Metric): JsonObject {
       return {
         Name: name,
         Count: count,
-        // Of the sum, a second; as Vault has it.
+        // The sum per second, as in Vault.
         Rate: (sum / over) * 1000,
         Sum: sum,
         Min: least,
@@ -136,7 +155,7 @@ function shown(metric: Metric): JsonObject {
   }
 }
 
-/** Metrics of one name stand together, as the format asks. */
+/** Formats metrics for Prometheus. Metrics with the same name must be adjacent, as the format requires. */
 export function inPrometheus(metrics: readonly Metric[]): string {
   const lines: string[] = []
   let before = ''

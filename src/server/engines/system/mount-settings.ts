@@ -1,8 +1,8 @@
 /**
- * The settings of a mount: from request fields to what is stored, and from there to what is shown.
+ * Parses mount settings from requests and formats them for responses. Pure.
  *
- * Pure. Enabling and tuning read the same fields; what a request does not name stays as it is. In the mount's object TTLs
- * are as stored (0 inherits), in a tuning answer as they take effect, both as in Vault.
+ * Enabling and tuning accept the same fields, and omitted fields keep their values. As in Vault, the mount object shows
+ * TTLs as stored (0 inherits), while the tune response shows the effective TTLs.
  */
 import { type Field, type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
 import { boolField, durationField, objectField, stringField, stringListField } from '../../logical/fields.ts'
@@ -26,53 +26,77 @@ export const INHERIT: MountConfig = {
 
 const TOKEN_TYPES = new Set(['default-service', 'default-batch', 'service', 'batch'])
 
-const DESCRIPTION: Field = { type: 'string', about: 'For people.' }
-const OPTIONS: Field = { type: 'map', about: 'Options of the engine; `version` of a KV engine is 1 or 2.' }
+const DESCRIPTION: Field = { type: 'string', about: 'A human-readable description.' }
+const OPTIONS: Field = { type: 'map', about: 'Engine options. For a KV engine, `version` is 1 or 2.' }
 
-/** What `newMount` reads. */
+/** The request fields that `newMount` accepts. */
 export const MOUNT_FIELDS: Fields = {
-  type: { type: 'string', about: 'Which engine or auth method it is.' },
+  type: { type: 'string', about: 'The type of secrets engine or auth method.' },
   description: DESCRIPTION,
   options: OPTIONS,
-  config: { type: 'map', about: 'Settings as tuning takes them.' },
-  local: { type: 'bool', about: 'Kept and shown alone: there is no cluster.' },
-  seal_wrap: { type: 'bool', about: 'Kept and shown alone: there is no hardware module.' },
-  external_entropy_access: { type: 'bool', about: 'Kept and shown alone: there is no hardware module.' },
+  config: { type: 'map', about: 'Mount settings, with the same fields as the tune endpoint.' },
+  local: { type: 'bool', about: 'Stored but has no effect, because this server is not clustered.' },
+  seal_wrap: { type: 'bool', about: 'Stored but has no effect, because this server does not use an HSM.' },
+  external_entropy_access: {
+    type: 'bool',
+    about: 'Stored but has no effect, because this server does not use an HSM.',
+  },
 }
 
-/** What `tuned` reads. */
+/** Returns the request fields that `tuned` accepts. */
 export function tuningFields(family: MountFamily): Fields {
   return {
     description: DESCRIPTION,
     options: OPTIONS,
     default_lease_ttl: {
       type: 'duration',
-      about: 'How long what it gives lives at first; `system` leaves that to the server.',
+      about: "The mount's default lease TTL. `system` uses the server's default.",
     },
     max_lease_ttl: {
       type: 'duration',
-      about: 'How long what it gives lives at most; `system` leaves that to the server.',
+      about: "The mount's maximum lease TTL. `system` uses the server's maximum.",
     },
-    force_no_cache: { type: 'bool', about: 'Kept and shown alone: no cache stands before a mount.' },
+    force_no_cache: {
+      type: 'bool',
+      about: 'Stored but has no effect, because there is no mount-level cache to disable.',
+    },
     listing_visibility: {
       type: 'string',
-      about: 'With `unauth`, it is told of without a token; `hidden` is as nothing.',
+      about: '`unauth` lists the mount to unauthenticated clients. `hidden` is the same as the default.',
     },
-    audit_non_hmac_request_keys: { type: 'list', about: 'Fields of requests that stand in the audit log in clear.' },
-    audit_non_hmac_response_keys: { type: 'list', about: 'Fields of answers that stand in the audit log in clear.' },
-    passthrough_request_headers: { type: 'list', about: 'Kept and shown alone: no engine reads headers.' },
-    allowed_response_headers: { type: 'list', about: 'Kept and shown alone: no engine sets headers.' },
+    audit_non_hmac_request_keys: {
+      type: 'list',
+      about: 'Request fields that are written to the audit log in plaintext.',
+    },
+    audit_non_hmac_response_keys: {
+      type: 'list',
+      about: 'Response fields that are written to the audit log in plaintext.',
+    },
+    passthrough_request_headers: {
+      type: 'list',
+      about: 'Stored but has no effect, because no engine reads request headers.',
+    },
+    allowed_response_headers: {
+      type: 'list',
+      about: 'Stored but has no effect, because no engine sets response headers.',
+    },
     token_type: {
       type: 'string',
-      about: family === 'auth' ? 'The type of tokens that its logins get.' : 'Refused: auth methods alone have one.',
+      about:
+        family === 'auth'
+          ? 'The type of token that logins through this auth method receive.'
+          : 'Not allowed here: only auth methods have a token type.',
     },
-    user_lockout_config: { type: 'map', about: 'After how many failures a name is locked out, and for how long.' },
+    user_lockout_config: {
+      type: 'map',
+      about: 'User lockout settings: how many failed logins lock a user out, and for how long.',
+    },
   }
 }
 
 type NewMount = Omit<MountView, 'accessor' | 'uuid'>
 
-/** What a request to enable asks for. @throws {LogicalError} 400 for a field of a wrong type, and TTLs that contradict */
+/** Parses a request to enable a mount. @throws {LogicalError} 400 if a field has the wrong type or the TTLs conflict */
 export function newMount(path: string, data: JsonObject, family: MountFamily, system: LeaseTtl): NewMount {
   const named = stringField(data, 'type') ?? ''
   if (named === '') throw invalidRequest('backend type must be specified as a string')
@@ -91,7 +115,7 @@ export function newMount(path: string, data: JsonObject, family: MountFamily, sy
   }
 }
 
-/** `kv-v2` and `kv-v1` are names for `kv` with a version. */
+/** Resolves aliases: `kv-v2` and `kv-v1` stand for `kv` with that version. */
 function engineOf(named: string, version: string | undefined): { type: string; version: string | undefined } {
   if (named === 'kv-v2') return { type: 'kv', version: '2' }
   if (named === 'kv-v1' || named === 'generic') return { type: 'kv', version: '1' }
@@ -100,10 +124,10 @@ function engineOf(named: string, version: string | undefined): { type: string; v
 
 function kvVersion(version: string): '1' | '2' {
   if (version === '1' || version === '2') return version
-  throw invalidRequest('invalid version provided: kv has the versions 1 and 2')
+  throw invalidRequest('invalid version provided: kv supports versions 1 and 2')
 }
 
-/** What a tuning request changes. @throws {LogicalError} 400 */
+/** Returns a mount's settings after applying a tune request. @throws {LogicalError} 400 */
 export function tuned(
   view: MountView,
   data: JsonObject,
@@ -125,7 +149,7 @@ function lockoutOf({ type, config }: MountView, data: JsonObject): Pick<MountCon
 }
 
 function changedConfig(before: MountConfig, data: JsonObject, family: MountFamily, system: LeaseTtl): MountConfig {
-  // `system` as a value gives a TTL back to the system.
+  // The value `system` resets a TTL to the system default.
   const ttl = (name: string, now: number) => (data[name] === 'system' ? 0 : (durationField(data, name) ?? now))
   const defaultLeaseTtl = ttl('default_lease_ttl', before.defaultLeaseTtl)
   const maxLeaseTtl = ttl('max_lease_ttl', before.maxLeaseTtl)
@@ -170,14 +194,16 @@ function tokenType(data: JsonObject, family: MountFamily): string | undefined {
   return text
 }
 
-/** hvac sends `{"version": 2}` as a number: values become text. */
+/** Reads `options` and converts the values to strings, because hvac sends `{"version": 2}` as a number. */
 function optionsOf(data: JsonObject): Record<string, string> | null {
   const given = objectField(data, 'options')
   if (given === undefined) return null
   return Object.fromEntries(Object.keys(given).map((name) => [name, stringField(given, name) ?? '']))
 }
 
-/** Given options join those that are there; an empty one goes. A KV mount never goes back a version. */
+/**
+ * Merges the given options into the existing ones. An empty value removes an option. A KV mount cannot be downgraded.
+ */
 function changedOptions(view: MountView, given: Record<string, string> | null): MountView['options'] {
   if (given === null) return view.options
   const { version } = given
@@ -190,7 +216,7 @@ function checkVersion(before: string, after: string): void {
   if (kvVersion(after) < before) throw invalidRequest(`cannot downgrade mount from version ${before}`)
 }
 
-/** What both answers show of the settings that are set. */
+/** Returns the config fields common to the mount object and the tune response, omitting those that are unset. */
 function shownConfig(config: MountConfig): JsonObject {
   const lists: readonly (readonly [string, readonly string[]])[] = [
     ['audit_non_hmac_request_keys', config.auditNonHmacRequestKeys],
@@ -206,7 +232,7 @@ function shownConfig(config: MountConfig): JsonObject {
   }
 }
 
-/** Effective TTLs, as against the raw ones of `mountObject`. */
+/** Builds the tune response, which has the effective TTLs. `mountObject` has the stored ones. */
 export function tuningObject(view: MountView, system: LeaseTtl): JsonObject {
   const { config, options } = view
   const max = config.maxLeaseTtl === 0 ? system.max : config.maxLeaseTtl

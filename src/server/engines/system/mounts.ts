@@ -1,4 +1,4 @@
-/** `sys/mounts`, `sys/auth` and their tuning. One table of routes serves both. */
+/** `sys/mounts`, `sys/auth` and their tune endpoints. Both use the same route definitions. */
 import {
   type Field,
   invalidRequest,
@@ -24,7 +24,7 @@ interface Family {
   readonly missing: (path: string) => string
 }
 
-const PATH: Field = { type: 'string', in: 'path', about: 'Where it is mounted.' }
+const PATH: Field = { type: 'string', in: 'path', about: 'The mount path.' }
 
 export function mountRoutes(host: SystemHost): Route[] {
   const secrets: Family = {
@@ -40,7 +40,7 @@ export function mountRoutes(host: SystemHost): Route[] {
     missing: (path) => `No auth engine at ${path}`,
   }
   return [
-    // Vault's older name for the tuning of an auth mount.
+    // Vault's legacy path for tuning an auth mount.
     tuneRoute(host, 'mounts/auth', auths),
     ...routesOf(host, secrets),
     ...routesOf(host, auths),
@@ -56,7 +56,7 @@ function find({ port, missing }: Family, path: string): MountView {
 function tuneRoute(host: SystemHost, below: string, family: Family): Route {
   return {
     pattern: new RegExp(`${below}/(?<path>.+?)/tune`),
-    about: 'The settings of a mount, as they take effect.',
+    about: "Reads a mount's effective settings, or tunes them.",
     fields: { path: PATH, ...tuningFields(family.family) },
     operations: {
       read: (_, { path = '' }) => ({ kind: 'data', data: tuningObject(find(family, `${path}/`), host.leaseTtl) }),
@@ -68,7 +68,7 @@ function tuneRoute(host: SystemHost, below: string, family: Family): Route {
           isUpgraded = now.type === 'kv' && changes.options?.['version'] !== now.options?.['version']
           return changes
         })
-        // The mount is back already; clients and people know this text.
+        // The upgrade has already finished, but return Vault's warning because clients and users expect it.
         return { kind: 'none', warnings: isUpgraded ? [UPGRADED] : [] }
       },
     },
@@ -80,7 +80,7 @@ function routesOf(host: SystemHost, family: Family): Route[] {
   return [
     {
       pattern: new RegExp(`${prefix}/?`),
-      about: family.family === 'auth' ? 'All auth methods that are enabled.' : 'All engines that are mounted.',
+      about: family.family === 'auth' ? 'Lists the enabled auth methods.' : 'Lists the mounted secrets engines.',
       fields: {},
       operations: {
         read: () => ({
@@ -92,7 +92,7 @@ function routesOf(host: SystemHost, family: Family): Route[] {
     tuneRoute(host, prefix, family),
     {
       pattern: new RegExp(`${prefix}/(?<path>.+?)/?`),
-      about: 'A mount: makes it, shows it, or takes it away with all that it holds.',
+      about: 'Enables, reads or disables a mount. Disabling it deletes all its data.',
       fields: { path: PATH, ...MOUNT_FIELDS },
       operations: {
         read: (_, { path = '' }) => ({ kind: 'data', data: mountObject(find(family, `${path}/`)) }),

@@ -1,4 +1,4 @@
-/** `sys/policies/password`: rules for passwords, kept as written, and passwords made by them. */
+/** `sys/policies/password`: stores password policies verbatim and generates passwords from them. */
 import { type Field, LogicalError, type LogicalResponse, NAME, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
 import { generatePassword, type PasswordPolicy, PasswordPolicyError, parsePasswordPolicy } from '../../policy/index.ts'
@@ -22,16 +22,16 @@ export function passwordPolicyRoutes({ storage, random }: PasswordPolicies): Rou
   return [
     {
       pattern: /policies\/password\/?/,
-      about: 'The names of all password policies.',
+      about: 'Lists the names of all password policies.',
       fields: {},
       operations: { list, read: list },
     },
     {
       pattern: new RegExp(`policies/password/(?<name>${NAME})`),
-      about: 'A password policy: how long passwords are, and what must be in them.',
+      about: 'Manages a password policy: the length and required characters of generated passwords.',
       fields: {
         name: POLICY_NAME,
-        policy: { type: 'string', about: 'The policy, in HCL or JSON, as text or in base64.' },
+        policy: { type: 'string', about: 'The policy in HCL or JSON, optionally base64-encoded.' },
       },
       operations: {
         read: (_, { name = '' }) => ({ kind: 'data', data: { policy: textOf(name) } }),
@@ -51,7 +51,7 @@ export function passwordPolicyRoutes({ storage, random }: PasswordPolicies): Rou
     },
     {
       pattern: new RegExp(`policies/password/(?<name>${NAME})/generate`),
-      about: 'Makes a password by a policy; it is kept nowhere.',
+      about: 'Generates a password from a policy. The password is not stored.',
       fields: { name: POLICY_NAME },
       operations: {
         read: (_, { name = '' }) => ({

@@ -1,6 +1,7 @@
 /**
- * `sys/plenum/status`: how the server does, for whoever runs it. Plenum's own; no Vault has it. Behind a token with `read`
- * on it, and audited, as everything else: it names files of the machine. Counts begin anew when the server is unsealed.
+ * `sys/plenum/status`: the server's status, for its operator. This is a Plenum extension that Vault does not have. It
+ * reveals file paths on the host, so it requires a token with `read` on the path and is audited like any other request.
+ * Counters reset on unseal.
  */
 import type { JsonObject, LogicalResponse, Route } from '../../logical/index.ts'
 import { formatInstant } from '../../logical/duration.ts'
@@ -10,7 +11,7 @@ export function statusRoutes(host: SystemHost): Route[] {
   return [
     {
       pattern: /plenum\/status/,
-      about: 'How the server does. No Vault has it.',
+      about: "Returns the server's status. A Plenum extension that Vault does not have.",
       fields: {},
       operations: { read: () => show(host) },
     },
@@ -28,7 +29,7 @@ function show({ status, facts, keys, now }: SystemHost): LogicalResponse {
       api_version: apiVersion,
       storage_type: storageType,
       start_time: formatInstant(started),
-      // A clock that was set back is no time before the start.
+      // Clamped to 0 in case the clock was set back.
       uptime_seconds: Math.max(0, Math.floor((now() - started) / 1000)),
       listeners: [...listeners],
       key: { term, install_time: formatInstant(installed), encryptions },

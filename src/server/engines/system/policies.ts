@@ -23,10 +23,15 @@ export function policyRoutes(policies: PolicyStore): Route[] {
   }
   const list = (): LogicalResponse => ({ kind: 'list', keys: policies.list() })
   return [
-    { pattern: /policies\/acl\/?/, about: 'The names of all policies.', fields: {}, operations: { list, read: list } },
+    {
+      pattern: /policies\/acl\/?/,
+      about: 'Lists the names of all ACL policies.',
+      fields: {},
+      operations: { list, read: list },
+    },
     {
       pattern: /policies\/acl\/(?<name>.+)/,
-      about: 'A policy: who has it may do what its rules allow.',
+      about: 'Reads, writes or deletes an ACL policy.',
       fields: { name: NAME, policy: POLICY },
       operations: {
         read: (_, { name = '' }) => read(name, 'policy'),
@@ -36,7 +41,7 @@ export function policyRoutes(policies: PolicyStore): Route[] {
     },
     {
       pattern: /policy\/?/,
-      about: 'The older path of policies/acl.',
+      about: 'Legacy alias of policies/acl.',
       fields: {},
       operations: {
         read: () => ({ kind: 'data', data: { policies: [...policies.list()], keys: [...policies.list()] } }),
@@ -45,11 +50,11 @@ export function policyRoutes(policies: PolicyStore): Route[] {
     },
     {
       pattern: /policy\/(?<name>.+)/,
-      about: 'The older path of policies/acl/{name}.',
+      about: 'Legacy alias of policies/acl/{name}.',
       fields: {
         name: NAME,
         policy: POLICY,
-        rules: { type: 'string', about: 'The older name of policy.', deprecated: true },
+        rules: { type: 'string', about: 'Deprecated: use policy.', deprecated: true },
       },
       operations: {
         read: (_, { name = '' }) => read(name, 'rules'),

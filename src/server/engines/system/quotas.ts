@@ -1,4 +1,4 @@
-/** `sys/quotas`: rate limits and their configuration. What counts requests is `server/quota`. */
+/** `sys/quotas`: manages rate limits and their configuration. Requests are counted in `server/quota`. */
 import {
   invalidRequest,
   type JsonObject,
@@ -15,23 +15,27 @@ export function quotaRoutes(host: SystemHost): Route[] {
   return [
     {
       pattern: /quotas\/rate-limit\/?/,
-      about: 'The names of all rate limits.',
+      about: 'Lists the names of all rate limits.',
       fields: {},
       operations: { list: () => ({ kind: 'list', keys: quotas.list().map(({ name }) => name) }) },
     },
     {
       pattern: /quotas\/rate-limit\/(?<name>[^/]+)/,
-      about: 'A rate limit: how many requests of one address are answered in a time.',
+      about: 'Manages a rate limit: the number of requests allowed per client address in each interval.',
       fields: {
         name: { type: 'string', in: 'path', about: 'The name of the rate limit.' },
-        rate: { type: 'number', about: 'How many requests the interval allows.' },
-        interval: { type: 'duration', about: 'The time that the rate is counted in; a second when left out.' },
+        rate: { type: 'number', about: 'Number of requests allowed per interval.' },
+        interval: { type: 'duration', about: 'The interval that the rate applies to. Defaults to one second.' },
         block_interval: {
           type: 'duration',
-          about: 'How long an address that went too far is refused; 0 for no longer than needed.',
+          about:
+            'How long to block an address that exceeds the limit. With 0, it is blocked only while over the limit.',
         },
-        path: { type: 'string', about: 'A mount, and what of it the limit is for; all requests when empty.' },
-        role: { type: 'string', about: 'Refused unless empty: limits of one role are not available.' },
+        path: {
+          type: 'string',
+          about: 'The mount, or path within a mount, that the limit applies to. If empty, it applies to all requests.',
+        },
+        role: { type: 'string', about: 'Must be empty: per-role rate limits are not supported.' },
       },
       operations: {
         read: (_, { name = '' }) => {
@@ -50,11 +54,14 @@ export function quotaRoutes(host: SystemHost): Route[] {
     },
     {
       pattern: /quotas\/config/,
-      about: 'What holds for all rate limits.',
+      about: 'Reads or updates the settings shared by all rate limits.',
       fields: {
-        rate_limit_exempt_paths: { type: 'list', about: 'Paths that no limit is for.' },
-        enable_rate_limit_audit_logging: { type: 'bool', about: 'Whether refusals by a limit stand in the audit log.' },
-        enable_rate_limit_response_headers: { type: 'bool', about: 'Whether answers tell what a limit leaves.' },
+        rate_limit_exempt_paths: { type: 'list', about: 'Paths that are exempt from all rate limits.' },
+        enable_rate_limit_audit_logging: {
+          type: 'bool',
+          about: 'Whether rate-limited requests are written to the audit log.',
+        },
+        enable_rate_limit_response_headers: { type: 'bool', about: 'Whether responses include rate limit headers.' },
       },
       operations: {
         read: () => ({
@@ -87,12 +94,12 @@ function ruleOf(host: SystemHost, name: string, data: JsonObject): RateLimitRule
   const rate = numberField(data, 'rate') ?? 0
   if (!(rate > 0)) throw invalidRequest("'rate' is invalid")
   const intervalSeconds = durationField(data, 'interval') ?? 0
-  if ((stringField(data, 'role') ?? '') !== '') throw invalidRequest('quotas of a role are not available')
+  if ((stringField(data, 'role') ?? '') !== '') throw invalidRequest('per-role rate limits are not supported')
   return {
     name,
     ...placeOf(host, (stringField(data, 'path') ?? '').replace(/^\/+/, '')),
     rate,
-    // Vault: 0 is the default of a second.
+    // As in Vault, 0 means the default of one second.
     intervalSeconds: intervalSeconds === 0 ? 1 : intervalSeconds,
     blockIntervalSeconds: durationField(data, 'block_interval') ?? 0,
   }
@@ -105,7 +112,7 @@ function placeOf(host: SystemHost, path: string): Pick<RateLimitRule, 'mount' | 
   return { mount, suffix: path.slice(mount.length) }
 }
 
-/** These keys and no others: hvac compares the whole answer. */
+/** Builds the response for a rate limit. Do not add fields: hvac compares the whole response. */
 function shown(rule: RateLimitRule): JsonObject {
   return {
     type: 'rate-limit',

@@ -1,6 +1,6 @@
 /**
- * `sys/storage/raft`: snapshots of the store, and the one node there is. The store is not raft's, but this is where
- * clients look.
+ * `sys/storage/raft`: store snapshots and the single-node configuration. The store does not use Raft, but clients
+ * expect these features at this path.
  */
 import { invalidRequest, type LogicalRequest, type LogicalResponse, type Route } from '../../logical/index.ts'
 import type { NodeView, SnapshotsPort } from './host.ts'
@@ -9,7 +9,7 @@ export function raftRoutes(snapshots: SnapshotsPort, node: NodeView): Route[] {
   return [
     {
       pattern: /storage\/raft\/snapshot/,
-      about: 'The whole store as a file, encrypted as it is; a write of one puts it back.',
+      about: 'Downloads an encrypted snapshot of the whole store, or restores the store from an uploaded one.',
       operations: {
         read: () => ({
           kind: 'stream',
@@ -20,12 +20,12 @@ export function raftRoutes(snapshots: SnapshotsPort, node: NodeView): Route[] {
     },
     {
       pattern: /storage\/raft\/snapshot-force/,
-      about: 'Puts a snapshot back also when it belongs to other unseal keys.',
+      about: 'Restores a snapshot even if it uses different unseal keys.',
       operations: { update: (request) => restore(snapshots, request, true) },
     },
     {
       pattern: /storage\/raft\/configuration/,
-      about: 'The nodes: this one.',
+      about: 'Lists the cluster nodes. This server is always the only node.',
       fields: {},
       operations: {
         read: () => {
@@ -38,7 +38,7 @@ export function raftRoutes(snapshots: SnapshotsPort, node: NodeView): Route[] {
 }
 
 async function restore(snapshots: SnapshotsPort, { upload }: LogicalRequest, force: boolean): Promise<LogicalResponse> {
-  if (upload === undefined) throw invalidRequest('the body must be a snapshot, sent over HTTP')
+  if (upload === undefined) throw invalidRequest('the request body must be a snapshot uploaded over HTTP')
   await snapshots.restore(upload, force)
   return { kind: 'none' }
 }

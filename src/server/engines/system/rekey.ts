@@ -1,6 +1,6 @@
 /**
- * `sys/rekey`. Raw JSON, as Vault answers it, but for the backup, which comes in an envelope; unlike Vault's, it needs
- * a token with sudo (S15).
+ * `sys/rekey`. Returns raw JSON as Vault does, except for the backup, which uses the response envelope. Unlike in
+ * Vault, it requires a token with sudo (S15).
  */
 import {
   type Fields,
@@ -15,10 +15,10 @@ import { boolField, intField, stringField, stringListField } from '../../logical
 import type { RekeyStatus, RekeyStep, VerificationStatus } from '../../seal/index.ts'
 import type { RekeyPort } from './host.ts'
 
-/** What `shareOf` reads. */
+/** The request fields that `shareOf` accepts. */
 export const SHARE_FIELDS: Fields = {
   key: { type: 'string', about: 'One unseal key.' },
-  nonce: { type: 'string', about: 'The nonce that the start has told.' },
+  nonce: { type: 'string', about: 'The nonce that was returned when the operation started.' },
 }
 
 export function rekeyRoutes(rekey: RekeyPort): Route[] {
@@ -26,13 +26,16 @@ export function rekeyRoutes(rekey: RekeyPort): Route[] {
   return [
     {
       pattern: /rekey\/init/,
-      about: 'Starts to make new unseal keys, tells how far that is, or gives it up.',
+      about: 'Starts, checks or cancels a rekey, which generates new unseal keys.',
       fields: {
-        secret_shares: { type: 'int', about: 'How many keys there are to be.' },
-        secret_threshold: { type: 'int', about: 'How many of them unseal the server.' },
-        require_verification: { type: 'bool', about: 'Whether the new keys must be given once before they count.' },
-        pgp_keys: { type: 'list', about: 'PGP keys, one for each new key, which is then encrypted for it.' },
-        backup: { type: 'bool', about: 'Whether the encrypted keys are kept here as well.' },
+        secret_shares: { type: 'int', about: 'Number of unseal keys to generate.' },
+        secret_threshold: { type: 'int', about: 'Number of keys required to unseal the server.' },
+        require_verification: {
+          type: 'bool',
+          about: 'Whether the new keys must be submitted for verification before they take effect.',
+        },
+        pgp_keys: { type: 'list', about: 'PGP keys to encrypt the new unseal keys with, one per unseal key.' },
+        backup: { type: 'bool', about: 'Whether to store a backup of the PGP-encrypted keys on the server.' },
       },
       operations: {
         read: () => raw(statusOf(rekey.status())),
@@ -45,7 +48,7 @@ export function rekeyRoutes(rekey: RekeyPort): Route[] {
     },
     {
       pattern: /rekey\/update/,
-      about: 'Gives one of the old keys; the last one makes the new keys.',
+      about: 'Submits one current unseal key. The new keys are generated when the threshold is reached.',
       fields: SHARE_FIELDS,
       operations: {
         update: async (request) => {
@@ -56,7 +59,7 @@ export function rekeyRoutes(rekey: RekeyPort): Route[] {
     },
     {
       pattern: /rekey\/verify/,
-      about: 'Gives one of the new keys, to show that it has arrived; or begins that anew.',
+      about: 'Submits one new unseal key to verify that it was received, or restarts verification.',
       fields: SHARE_FIELDS,
       operations: {
         read: () => raw(verificationOf(rekey.verification())),
@@ -69,7 +72,7 @@ export function rekeyRoutes(rekey: RekeyPort): Route[] {
     },
     {
       pattern: /rekey\/backup/,
-      about: 'New keys that were kept, encrypted.',
+      about: 'Reads or deletes the backup of the PGP-encrypted unseal keys.',
       fields: {},
       operations: {
         read: () => backupOf(rekey),
@@ -81,13 +84,13 @@ export function rekeyRoutes(rekey: RekeyPort): Route[] {
     },
     {
       pattern: /rekey-recovery-key\/(?:init|update|verify)/,
-      about: 'Refused: this server has no recovery keys.',
+      about: 'Not supported: this server has no recovery keys.',
       operations: { read: noRecoveryKeys, update: noRecoveryKeys, delete: noRecoveryKeys },
     },
   ]
 }
 
-/** The fields of an `update`. @throws {LogicalError} 400 without a key */
+/** Reads the key share and nonce from an `update` request. @throws {LogicalError} 400 if the key is missing */
 export function shareOf({ data }: LogicalRequest): [share: string, nonce: string] {
   const share = stringField(data, 'key') ?? ''
   if (share === '') throw invalidRequest("'key' must be specified in request body as JSON")
@@ -143,7 +146,10 @@ function statusOf(view: RekeyStatus): JsonObject {
   }
 }
 
-/** The one place where shares become text: it is what the caller is to get. */
+/**
+ * Builds the response with the new key shares, then wipes them. This is the only place where shares are converted to
+ * strings.
+ */
 function newShares(step: Extract<RekeyStep, { kind: 'complete' }>): JsonObject {
   const { nonce, keys, verificationNonce, pgpFingerprints, backup } = step
   const data = {

@@ -1,8 +1,9 @@
 /**
- * `sys/remount`: a mount gets another path. The work is done before the answer, for clients look at the mounts right
- * after it, so its status is always `success`; Vault does it in the background and gives the id to ask with.
+ * `sys/remount`: moves a mount to a new path. Vault does this in the background and returns an ID to poll. This server
+ * finishes the move before it responds, because clients read the mounts right afterwards, so the status is always
+ * `success`.
  *
- * Statuses are kept in memory, as in Vault: they end with the session.
+ * As in Vault, migration statuses are kept only in memory, so they are lost when the server is sealed.
  */
 import { invalidRequest, type LogicalRequest, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
@@ -13,7 +14,7 @@ interface Migration {
   readonly to: string
 }
 
-/** Nobody asks for older ones. */
+/** Maximum number of migration statuses to keep. Clients only poll recent ones. */
 const MAX_KEPT = 1000
 const OWN = /^(?:sys|cubbyhole|identity|auth\/token)\/$/
 
@@ -36,24 +37,24 @@ export function remountRoutes(host: SystemHost): Route[] {
     return {
       kind: 'data',
       data: { migration_id: id },
-      warnings: ['Mount migration has been done. The status can be read with the migration ID'],
+      warnings: ['Mount migration is complete. Use the migration ID to read its status'],
     }
   }
 
   return [
     {
       pattern: /remount/,
-      about: 'Gives a mount another path.',
+      about: 'Moves a mount to a new path.',
       fields: {
-        from: { type: 'string', about: 'The path that it has.' },
-        to: { type: 'string', about: 'The path that it is to have.' },
+        from: { type: 'string', about: 'The current mount path.' },
+        to: { type: 'string', about: 'The new mount path.' },
       },
       operations: { update: remount },
     },
     {
       pattern: /remount\/status\/(?<migration_id>[^/]+)/,
-      about: 'How far a remount is.',
-      fields: { migration_id: { type: 'string', in: 'path', about: 'The id that the remount has told.' } },
+      about: 'Returns the status of a remount.',
+      fields: { migration_id: { type: 'string', in: 'path', about: 'The migration ID that the remount returned.' } },
       operations: {
         read: (_, { migration_id: id = '' }): LogicalResponse => {
           const migration = done.get(id)

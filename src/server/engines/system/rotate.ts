@@ -1,4 +1,4 @@
-/** `sys/rotate`, `sys/rotate/config` and `sys/key-status`, and their newer names below `sys/rotate/keyring`. */
+/** `sys/rotate`, `sys/rotate/config` and `sys/key-status`, and their newer aliases under `sys/rotate/keyring`. */
 import { invalidRequest, type LogicalRequest, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { formatInstant, goDuration } from '../../logical/duration.ts'
 import { boolField, durationField, intField } from '../../logical/fields.ts'
@@ -6,14 +6,14 @@ import type { KeysPort } from './host.ts'
 
 const MIN_OPERATIONS = 1_000_000
 const MAX_OPERATIONS = 3_865_470_566
-/** Seconds. */
+/** The minimum rotation interval, in seconds. */
 const SHORTEST_INTERVAL = 24 * 3600
 
 export function rotateRoutes(keys: KeysPort): Route[] {
   return [
     {
       pattern: /key-status/,
-      about: 'The key that encrypts what is written now.',
+      about: 'Returns information about the active encryption key.',
       fields: {},
       operations: {
         read: () => {
@@ -24,7 +24,7 @@ export function rotateRoutes(keys: KeysPort): Route[] {
     },
     {
       pattern: /rotate(?:\/keyring)?/,
-      about: 'Makes a new key; what older ones have encrypted stays readable.',
+      about: 'Rotates the encryption key. Data encrypted with older keys stays readable.',
       fields: {},
       operations: {
         update: async () => {
@@ -35,11 +35,11 @@ export function rotateRoutes(keys: KeysPort): Route[] {
     },
     {
       pattern: /rotate\/(?:keyring\/)?config/,
-      about: 'When a new key is made without being asked for.',
+      about: 'Configures automatic rotation of the encryption key.',
       fields: {
-        enabled: { type: 'bool', about: 'Whether that is ever done.' },
-        max_operations: { type: 'int', about: 'After how many encryptions.' },
-        interval: { type: 'duration', about: 'After how long; 0 for never.' },
+        enabled: { type: 'bool', about: 'Whether automatic rotation is enabled.' },
+        max_operations: { type: 'int', about: 'Number of encryptions after which the key is rotated.' },
+        interval: { type: 'duration', about: 'Time after which the key is rotated. 0 turns off time-based rotation.' },
       },
       operations: { read: () => readConfig(keys), update: (request) => writeConfig(keys, request) },
     },
@@ -50,7 +50,7 @@ function readConfig(keys: KeysPort): LogicalResponse {
   const { enabled, maxOperations, interval } = keys.rotation()
   return {
     kind: 'data',
-    // As Vault: a number where there is none, else Go's text.
+    // As in Vault, `interval` is the number 0 if unset, and otherwise a Go duration string.
     data: { enabled, max_operations: maxOperations, interval: interval === 0 ? 0 : goDuration(interval / 1000) },
   }
 }

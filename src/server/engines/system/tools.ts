@@ -1,4 +1,4 @@
-/** `sys/tools`: random bytes and digests for clients that have neither. */
+/** `sys/tools`: generates random bytes and hashes for clients that cannot do so themselves. */
 import {
   invalidRequest,
   type JsonObject,
@@ -13,7 +13,7 @@ import type { ToolsPort } from './host.ts'
 const DEFAULT_BYTES = 32
 const MAX_BYTES = 128 * 1024
 
-/** Vault's names and Node's. */
+/** Maps Vault's algorithm names to Node's. */
 const DIGESTS: ReadonlyMap<string, string> = new Map([
   ['sha2-224', 'sha224'],
   ['sha2-256', 'sha256'],
@@ -30,32 +30,46 @@ const BASE64 = /^(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/
 export function toolRoutes(tools: ToolsPort): Route[] {
   return [
     {
-      // A number alone is how many, any other word is from where.
+      // A numeric path segment is the byte count. Any other segment is the entropy source.
       pattern: /tools\/random(?:\/(?<source>[A-Za-z]\w*))?(?:\/(?<urlbytes>\d+))?/,
-      about: 'Random bytes.',
+      about: 'Generates random bytes.',
       fields: {
-        source: { type: 'string', about: '`platform`, `seal` or `all`, which all are the platform here.' },
-        urlbytes: { type: 'string', in: 'path', about: 'How many; counts before bytes.' },
-        bytes: { type: 'int', about: 'How many; 32 when left out.' },
-        format: { type: 'string', about: '`base64` or `hex`.' },
+        source: {
+          type: 'string',
+          about: "The entropy source: `platform`, `seal` or `all`. This server always uses the platform's.",
+        },
+        urlbytes: {
+          type: 'string',
+          in: 'path',
+          about: 'Number of bytes to generate. Takes precedence over the bytes parameter.',
+        },
+        bytes: { type: 'int', about: 'Number of bytes to generate. Defaults to 32.' },
+        format: { type: 'string', about: 'The output encoding: `base64` or `hex`.' },
       },
       operations: { update: (request, parameters) => random(tools, request, parameters) },
     },
     {
       pattern: /tools\/hash(?:\/(?<urlalgorithm>[^/]+))?/,
-      about: 'The hash of some bytes.',
+      about: 'Hashes the input.',
       fields: {
-        urlalgorithm: { type: 'string', in: 'path', about: 'The algorithm; counts before algorithm.' },
-        algorithm: { type: 'string', about: '`sha2-256` when left out; or -224, -384, -512, and `sha3-` with these.' },
-        input: { type: 'string', about: 'The bytes, in base64.' },
-        format: { type: 'string', about: '`hex` or `base64`.' },
+        urlalgorithm: {
+          type: 'string',
+          in: 'path',
+          about: 'The hash algorithm. Takes precedence over the algorithm parameter.',
+        },
+        algorithm: {
+          type: 'string',
+          about: 'The hash algorithm: `sha2-` or `sha3-` followed by 224, 256, 384 or 512. Defaults to `sha2-256`.',
+        },
+        input: { type: 'string', about: 'The data to hash, base64-encoded.' },
+        format: { type: 'string', about: 'The output encoding: `hex` or `base64`.' },
       },
       operations: { update: (request, parameters) => hash(tools, request, parameters) },
     },
   ]
 }
 
-/** Every source is the platform's: there is no seal with one of its own. */
+/** Generates random bytes. Every source uses the platform's generator, because the seal has no entropy source. */
 function random(tools: ToolsPort, { data }: LogicalRequest, parameters: PathParameters): LogicalResponse {
   const bytes =
     (parameters['urlbytes'] === undefined ? intField(data, 'bytes') : Number(parameters['urlbytes'])) ?? DEFAULT_BYTES
@@ -84,8 +98,8 @@ function hash(tools: ToolsPort, { data }: LogicalRequest, { urlalgorithm: inPath
   return { kind: 'data', data: { sum: tools.digest(algorithm, Buffer.from(input, 'base64')).toString(encoding) } }
 }
 
-function encodingOf(data: JsonObject, usual: 'hex' | 'base64'): 'hex' | 'base64' {
-  const format = stringField(data, 'format') ?? usual
+function encodingOf(data: JsonObject, defaultFormat: 'hex' | 'base64'): 'hex' | 'base64' {
+  const format = stringField(data, 'format') ?? defaultFormat
   if (format === 'hex' || format === 'base64') return format
   throw invalidRequest(`unsupported encoding format ${JSON.stringify(format)}; must be "hex" or "base64"`)
 }

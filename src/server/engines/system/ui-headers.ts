@@ -1,21 +1,21 @@
-/** `sys/config/ui/headers`: headers for a user interface that this server does not have. None is kept. */
+/** `sys/config/ui/headers`: custom response headers for Vault's UI. This server has no UI, so none are stored. */
 import { invalidRequest, type Route } from '../../logical/index.ts'
 
 export const uiHeaderRoutes: readonly Route[] = [
   {
     pattern: /config\/ui\/headers\/?/,
-    about: 'Headers of the user interface: there is none.',
+    about: 'Lists the custom UI headers. Always empty, because this server has no UI.',
     fields: {},
     operations: { list: () => ({ kind: 'list', keys: [] }) },
   },
   {
     pattern: /config\/ui\/headers\/(?<header>[^/]+)/,
-    about: 'A header of the user interface: refused, as there is none.',
+    about: 'Manages a custom UI header. Writes are rejected, because this server has no UI.',
     fields: { header: { type: 'string', in: 'path', about: 'The name of the header.' } },
     operations: {
       read: () => ({ kind: 'none' }),
       update: () => {
-        throw invalidRequest('there is no user interface here that this header could be sent with')
+        throw invalidRequest('cannot set a UI header: this server has no UI')
       },
       delete: () => ({ kind: 'none' }),
     },

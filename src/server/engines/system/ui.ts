@@ -1,6 +1,6 @@
 /**
- * `sys/internal/ui`: the mounts that one may see, which the Vault CLI asks for before every `kv` command, and what
- * one's policies add up to (S42).
+ * `sys/internal/ui`: the mounts that a client can see, which the Vault CLI queries before every `kv` command, and the
+ * client's combined policy rules (S42).
  */
 import {
   LogicalError,
@@ -16,7 +16,7 @@ export function uiRoutes(host: SystemHost): Route[] {
   return [
     {
       pattern: /internal\/ui\/mounts\/?/,
-      about: 'The mounts that one may see.',
+      about: 'Lists the mounts that the caller can see.',
       fields: {},
       operations: {
         read: ({ clientToken }) => {
@@ -35,13 +35,14 @@ export function uiRoutes(host: SystemHost): Route[] {
     },
     {
       pattern: /internal\/ui\/mounts\/(?<path>.+)/,
-      about: 'The mount that a path belongs to.',
-      fields: { path: { type: 'string', in: 'path', about: 'A mount, or any path below it.' } },
+      about: 'Returns the mount that contains a path.',
+      fields: { path: { type: 'string', in: 'path', about: 'A mount path, or any path under it.' } },
       operations: {
         read: ({ clientToken }, { path = '' }): LogicalResponse => {
           const token = host.tokenByText(clientToken)
           const mount = host.mountOf(path)
-          // One text for "no such mount" and "not yours": the question must not reveal which mounts exist.
+          // A missing mount and a forbidden mount get the same error, so that the response does not reveal which mounts
+          // exist.
           if (token === undefined || mount === undefined || !host.sees(token, mount.fullPath)) {
             throw new LogicalError(
               'permission-denied',
@@ -55,7 +56,7 @@ export function uiRoutes(host: SystemHost): Route[] {
     },
     {
       pattern: /internal\/specs\/openapi/,
-      about: 'What there is, as an OpenAPI document: of the mounts that one may see.',
+      about: 'Returns an OpenAPI document for the mounts that the caller can see.',
       fields: {},
       operations: {
         read: ({ clientToken }) => ({ kind: 'document', data: host.openApi(host.tokenByText(clientToken)) }),
@@ -63,19 +64,19 @@ export function uiRoutes(host: SystemHost): Route[] {
     },
     {
       pattern: /internal\/ui\/namespaces/,
-      about: 'The namespaces that one may see: the root alone.',
+      about: 'Lists the namespaces that the caller can see. Only the root namespace exists.',
       fields: {},
       operations: {
         read: ({ clientToken }) => {
           if (host.tokenByText(clientToken) === undefined) throw permissionDenied()
-          // Of one namespace, the root, whose name is empty.
+          // The only namespace is the root, whose name is empty.
           return { kind: 'list', keys: [''] }
         },
       },
     },
     {
       pattern: /internal\/ui\/resultant-acl/,
-      about: 'What the policies of the token that asks add up to.',
+      about: "Returns the combined ACL of the calling token's policies.",
       fields: {},
       operations: {
         read: ({ caller }) => {

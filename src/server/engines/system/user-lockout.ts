@@ -1,4 +1,4 @@
-/** `sys/locked-users`, and `user_lockout_config` of auth mounts. */
+/** `sys/locked-users`, and the `user_lockout_config` setting of auth mounts. */
 import { boolField, durationField, intField, objectField, stringField } from '../../logical/fields.ts'
 import {
   invalidRequest,
@@ -14,19 +14,23 @@ export function lockedUserRoutes({ lockout }: Pick<SystemHost, 'lockout'>): Rout
   return [
     {
       pattern: /locked-users\/?/,
-      about: 'The names that are locked out after too many failures.',
+      about: 'Lists the users that are locked out after too many failed logins.',
       fields: {
-        mount_accessor: { type: 'string', in: 'query', about: 'Only those of the auth method with this accessor.' },
+        mount_accessor: {
+          type: 'string',
+          in: 'query',
+          about: 'Lists only the users of the auth method with this accessor.',
+        },
       },
       operations: { read: ({ data }) => lockedUsers(lockout.locked(), stringField(data, 'mount_accessor')) },
     },
     {
-      // The alias is what the auth method says it is: it may hold slashes.
+      // The auth method defines the alias format, so an alias may contain slashes.
       pattern: /locked-users\/(?<mount_accessor>[^/]+)\/unlock\/(?<alias_identifier>.+)/,
-      about: 'Lets a name log in again.',
+      about: 'Unlocks a locked-out user.',
       fields: {
         mount_accessor: { type: 'string', in: 'path', about: 'The accessor of the auth method.' },
-        alias_identifier: { type: 'string', in: 'path', about: 'The name, as the list tells it.' },
+        alias_identifier: { type: 'string', in: 'path', about: "The user's alias, as shown in the locked-users list." },
       },
       operations: {
         update: (_, { mount_accessor: accessor = '', alias_identifier: alias = '' }) => {
@@ -55,8 +59,8 @@ function lockedUsers(locked: readonly LoginName[], only: string | undefined): Lo
 }
 
 /**
- * What a mount's tuning says of the lockout; absent fields keep their value.
- * @throws {LogicalError} 400 for a mount whose logins are not counted, and for values that cannot be
+ * Reads the lockout settings from a tune request. Omitted fields keep their current values.
+ * @throws {LogicalError} 400 if the auth method does not support lockout, or a value is invalid
  */
 export function readUserLockout(
   data: JsonObject,
@@ -78,7 +82,7 @@ export function readUserLockout(
   }
 }
 
-/** As tuning and the table of mounts show it; nothing where nothing was tuned. */
+/** Formats the lockout settings for the tune response and the mount table. Empty if they were never tuned. */
 export function showUserLockout({ config: { userLockout } }: MountView): JsonObject {
   if (userLockout === undefined) return {}
   return {

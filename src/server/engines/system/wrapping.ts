@@ -1,4 +1,4 @@
-/** `sys/wrapping`: wrap, lookup, unwrap, rewrap. That other answers are wrapped is the core's work. */
+/** `sys/wrapping`: wrap, lookup, unwrap and rewrap. The core handles wrapping of other endpoints' responses. */
 import {
   badWrappingToken,
   type Field,
@@ -19,39 +19,39 @@ export function wrappingRoutes(wrapping: WrappingPort): Route[] {
   return [
     {
       pattern: /wrapping\/wrap/,
-      about: 'Wraps what is sent: any object.',
+      about: 'Wraps the request body, which can be any JSON object.',
       arbitrary: true,
       fields: {},
       operations: { update: wrap },
     },
     {
       pattern: /wrapping\/lookup/,
-      about: 'What is known of a wrapping token; it stays as it is.',
+      about: 'Returns the properties of a wrapping token without consuming it.',
       fields: { token: { ...TOKEN, in: 'both' } },
       operations: { read: find, update: find },
     },
     {
       pattern: /wrapping\/unwrap/,
-      about: 'The answer that a wrapping token holds; the token ends.',
+      about: 'Returns the wrapped response and revokes the wrapping token.',
       fields: { token: TOKEN },
       operations: { update: (request) => unwrap(wrapping, request) },
     },
     {
       pattern: /wrapping\/rewrap/,
-      about: 'Another wrapping token for the same answer; the first one ends.',
+      about: 'Moves a wrapped response to a new wrapping token and revokes the old token.',
       fields: { token: TOKEN },
       operations: { update: (request) => rewrap(wrapping, request) },
     },
   ]
 }
 
-/** The data itself is the answer, which the core then wraps. */
+/** Returns the request data as the response, which the core then wraps. */
 function wrap({ data, wrapTtl = 0 }: LogicalRequest): LogicalResponse {
   if (wrapTtl === 0) throw invalidRequest('endpoint requires response wrapping to be used')
   return { kind: 'data', data }
 }
 
-/** Who knows the token may ask, with or without another. */
+/** Looks up a wrapping token. Knowing the token is enough: no other authentication is required. */
 function lookup(wrapping: WrappingPort, { data, clientToken }: LogicalRequest): LogicalResponse {
   const token = given(data) || clientToken
   if (token === '') throw invalidRequest('missing "token" value in input')
@@ -77,7 +77,7 @@ async function unwrap(wrapping: WrappingPort, request: LogicalRequest): Promise<
   return { kind: 'raw', status: found.status, body: found.body }
 }
 
-/** A new token for the same answer. A shorter life may be asked for, a longer one not. */
+/** Issues a new wrapping token for the same response. The caller can request a shorter TTL, but not a longer one. */
 async function rewrap(wrapping: WrappingPort, { data, wrapTtl = 0 }: LogicalRequest): Promise<LogicalResponse> {
   const info = await wrapping.rewrap(given(data), wrapTtl)
   if (info === undefined) throw badWrappingToken()

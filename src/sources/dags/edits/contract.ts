@@ -1,34 +1,40 @@
-/** What `editDagCode` takes and gives. It sees names alone, never a value. */
+/** The options and results of `editDagCode`, which only sees names and never values. */
 import type { CodeFile, Use } from '../facts.ts'
 
 export interface EditOptions {
-  /** The major version. It decides what is imported where a file has no fitting import. The imports of 2 work on 3 too. */
+  /**
+   * Airflow's major version. Determines which import is added to a file that has no suitable one. Airflow 2 imports
+   * also work on Airflow 3.
+   */
   readonly airflow: 2 | 3
   /**
-   * The names that have a value in Airflow's environment, not an empty one, which the caller can put into Vault.
-   * Reads of other names stay. Without this and `variables`, the edited code needs nothing new.
+   * The non-empty variables in Airflow's environment that the caller can store in Vault. Reads of other environment
+   * variables are not edited. If both this and `variables` are omitted, the edited code needs no new entries.
    */
   readonly environment?: ReadonlySet<string>
-  /** The same for Airflow's variables: only these become fields of a connection. */
+  /** The Airflow variables that the caller can store in Vault. Only these can become fields of a connection. */
   readonly variables?: ReadonlySet<string>
-  /** Variables, connections and names of the environment whose value holds Jinja, which a template would not render. */
+  /**
+   * The variables, connections and environment variables whose value contains Jinja. That Jinja would not be rendered
+   * if the value were read through a template.
+   */
   readonly holdJinja?: ReadonlySet<string>
-  /** The texts that may read a name of the environment, without comments. Default: all files as they are. */
+  /** The files that may read environment variables, with comments stripped. Default: all files, unmodified. */
   readonly readers?: readonly CodeFile[]
-  /** Whether a read is to stay as it is. Its value then stays too. */
+  /** Returns true for a read that must not be edited. The value that it reads is then not moved either. */
   readonly stays?: (read: Use) => boolean
-  /** Ids that exist with other content. No edit needs an entry of such an id. */
+  /** Ids that are already used for other values. Edits never require an entry with one of these ids. */
   readonly taken?: { readonly connections: ReadonlySet<string>; readonly variables: ReadonlySet<string> }
 }
 
-/** Where a value lies before the edit. */
+/** Where a value is stored before the edit. */
 export interface ValueSource {
   readonly from: 'environment' | 'variable'
   readonly name: string
 }
 
 export interface NeededField {
-  /** The port is stored as a number, all others as text. */
+  /** The connection field. `port` is stored as a number, and all other fields as strings. */
   readonly field: 'host' | 'port' | 'login' | 'password' | 'schema' | `extra.${string}`
   readonly source: ValueSource
 }
@@ -39,19 +45,19 @@ export type NeededEntry = { readonly id: string; readonly files: readonly string
   | { readonly kind: 'variable'; readonly source: ValueSource }
 )
 
-/** A read in the text before the edit. */
+/** The location of a read in the original code. */
 export interface ReadPlace {
   readonly path: string
-  /** From 1. */
+  /** The 1-based line number. */
   readonly line: number
-  /** The key, id or name in the environment, where the code spells it out. */
+  /** The variable key, connection id or environment variable name. Undefined if the code computes it. */
   readonly name: string | undefined
 }
 
 export interface CodeEdits {
   /** Only the files that changed, with their new text. */
   readonly files: readonly CodeFile[]
-  /** `what` and `why` are whole sentences. */
+  /** The reads that were edited. `what` here and `why` in `left` are complete sentences. */
   readonly made: readonly (ReadPlace & { readonly what: string })[]
   readonly left: readonly (ReadPlace & { readonly why: string })[]
   readonly needs: readonly NeededEntry[]

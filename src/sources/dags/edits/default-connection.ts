@@ -1,6 +1,7 @@
 /**
- * A file that copies one connection over a default one in the environment can name it in `default_args` instead. That
- * reaches operators alone, no hook and no child program, so the file must consist of nothing but known operators.
+ * Rewrites a DAG that overrides a default connection through the environment so that it sets the connection in
+ * `default_args` instead. `default_args` only affects operators, not hooks or subprocesses, so the file must use only
+ * known operators.
  */
 import type { Node } from '../parser.ts'
 import { fullName, type Module } from './module.ts'
@@ -19,7 +20,7 @@ import {
   type Splice,
 } from './tree.ts'
 
-/** The operators whose `KIND_conn_id` is `KIND_default` unless it is given. */
+/** For each connection kind, the operators whose `KIND_conn_id` argument defaults to `KIND_default`. */
 const KINDS = new Map([
   ['postgres', ['PostgresOperator']],
   ['mysql', ['MySqlOperator']],
@@ -28,7 +29,10 @@ const KINDS = new Map([
 ])
 const HARMLESS = /^(?:datetime|pendulum)\.|^airflow\..*\.(?:EmptyOperator|DummyOperator|TaskGroup|chain|days_ago)$/
 
-/** `node` is the read on the right side of the assignment. */
+/**
+ * Returns the edit that replaces an `os.environ` assignment with `default_args`, or undefined if that is not safe.
+ * `node` is the read on the right side of the assignment.
+ */
 export function defaultConnection(module: Module, node: Node): { splices: Splice[]; what: string } | undefined {
   const read = readOf(module, node)
   const assignment = parentAs(node, 'assignment', 'right')
@@ -51,7 +55,7 @@ export function defaultConnection(module: Module, node: Node): { splices: Splice
       (call) =>
         operators.includes(/^airflow\..*\.(\w+)$/.exec(nameOf(call))?.[1] ?? '') && !keywordOf(call, 'default_args'),
     ) &&
-    // An operator that joins its DAG later gets no default_args.
+    // An operator that is added to its DAG after construction does not receive default_args.
     tasks.every((call) => keywordOf(call, 'dag') !== undefined || (dag !== undefined && isInside(dag, call))) &&
     module.imports.every(({ dotted }) => /^(?:airflow|os|datetime|pendulum|annotations)\b/.test(dotted)) &&
     module.root.descendantsOfType(['dictionary_splat', 'list_splat']).length === 0 &&
@@ -60,7 +64,10 @@ export function defaultConnection(module: Module, node: Node): { splices: Splice
   if (!dag || !/^airflow\.(?:.*\.)?DAG$/.test(nameOf(dag)) || !isPlain || !removal) return undefined
   const added = withDefault(module, dag, `"${kind}_conn_id": "${id}"`.replaceAll('"', read.quote))
   return (
-    added && { splices: [{ ...removal, text: '' }, added], what: `The DAG names the connection ${id} in default_args.` }
+    added && {
+      splices: [{ ...removal, text: '' }, added],
+      what: `The DAG now sets the connection ${id} in default_args.`,
+    }
   )
 }
 

@@ -1,6 +1,6 @@
 /**
- * Decides, for the whole project at once, which values become a connection and which a variable. A value moves only if
- * every read of it moves, so that the code never reads two copies of one secret.
+ * Decides, across the whole project, which values become connections and which become variables. A value is moved only
+ * if every read of it can be edited, so that the code never reads two copies of the same secret.
  */
 import { namesSecret, objectOfName } from '../names.ts'
 import type { Move } from './moves.ts'
@@ -11,11 +11,11 @@ import { groupBy } from '../../../base/collections/groups.ts'
 export interface Candidate extends Move {
   readonly path: string
   readonly read: Read
-  /** The read as it is written. */
+  /** The source code of the read. */
   readonly text: string
 }
 
-/** Where the new code finds a value. With a field, in a connection. */
+/** The entry that the edited code reads a value from: a connection if `field` is set, otherwise a variable. */
 export interface Target {
   readonly id: string
   readonly field?: NeededField['field']
@@ -26,7 +26,10 @@ export type Value = readonly [Candidate, ...Candidate[]]
 
 const PART =
   /^([a-z]\w*?)_(host|hostname|port|user|username|login|password|passwd|pass|pwd|db|db_name|dbname|database|schema|account|api_key|api_secret|api_passphrase|secret_key|key|secret|passphrase)$/
-/** The first part that a group has gets the field. All other parts go into `extra`. */
+/**
+ * Maps each connection field to name suffixes, in order of preference. The first suffix present in a group of values
+ * fills the field, and all other values go into `extra`.
+ */
 const FIELDS = {
   host: ['host', 'hostname'],
   port: ['port'],
@@ -47,7 +50,7 @@ const sourceOf = ([{ read }]: Value): ValueSource => ({
   name: read.name,
 })
 
-/** `values` are those that are free to move. */
+/** Assigns values to connections and variables. `values` must contain only values that are safe to move. */
 export function entriesFor(
   values: readonly Value[],
   taken: NonNullable<EditOptions['taken']>,
@@ -55,7 +58,8 @@ export function entriesFor(
   const needs: NeededEntry[] = []
   const targets = new Map<Candidate, Target>()
   for (const [id, alike] of groupBy(values.filter(fitsConnection), stemOf)) {
-    // Hooks fall back on `postgres_default` and its like, so a new connection of that name would reach other tasks.
+    // Hooks fall back to ids such as `postgres_default`, so creating a connection with such an id would affect other
+    // tasks.
     const members = taken.connections.has(id) || id.endsWith('_default') ? [] : readTogether(alike)
     const fields = members.map((value) => {
       const field = fieldFor(partOf(value), members.map(partOf))
@@ -79,7 +83,10 @@ export function entriesFor(
   return { needs, targets }
 }
 
-/** A connection has no defaults, and its fields are no JSON. */
+/**
+ * Checks whether a value can become a connection field. Its reads must not use a default, JSON deserialization or a
+ * template.
+ */
 const fitsConnection = (value: Value): boolean =>
   stemOf(value) !== '' &&
   value.every(
@@ -90,14 +97,17 @@ const fitsConnection = (value: Value): boolean =>
       !read.name.startsWith('AIRFLOW_'),
   )
 
-/** The password, and the values that some function reads along with it. Empty if that makes no connection. */
+/**
+ * Returns the password and the values that are read in the same function as the password. Returns an empty list if they
+ * do not form a connection.
+ */
 function readTogether(alike: readonly Value[]): Value[] {
   const parts = alike.map(partOf)
   const password = alike.find((value) => fieldFor(partOf(value), parts) === 'password')
   if (password === undefined || new Set(parts).size < parts.length) return []
   const functions = new Set(functionsOf(password))
   const members = alike.filter((value) => functionsOf(value).some((one) => functions.has(one)))
-  // A bare `_key` is often that of a sheet or an object.
+  // A name that merely ends in `_key` is often a spreadsheet or object key rather than a credential.
   const isLogin = partOf(password) !== 'key' || members.some((value) => partOf(value) === 'secret')
   return members.length > 1 && isLogin ? members : []
 }

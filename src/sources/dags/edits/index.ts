@@ -1,6 +1,7 @@
 /**
- * Edits DAG code so that it reads secrets inside tasks, and from Airflow. `survey` finds where each read could go,
- * `entries` which entries of Vault the values become, and `rewrite` the new text. Nothing is read, written or run.
+ * Edits DAG code so that it reads secrets through Airflow and inside tasks. `survey` determines where each read can
+ * move, `entries` decides which Vault entries the values become, and `rewrite` produces the new code. No file is read,
+ * written or executed.
  */
 import type { CodeFile, Use } from '../facts.ts'
 import { pythonParser } from '../parser.ts'
@@ -15,11 +16,14 @@ import { groupBy } from '../../../base/collections/groups.ts'
 
 export type { CodeEdits, EditOptions, NeededEntry, ValueSource } from './contract.ts'
 
-/** Names that libraries and programs take from the environment by themselves. */
+/** Matches environment variables that libraries and other programs read implicitly. */
 export const READ_BY_OTHERS: RegExp =
   /^(?:_?AIRFLOW_(?!VAR_[A-Z])|(?:AWS|AZURE|ARM|VAULT|BAO|DBT|MLFLOW|DATABRICKS|KAGGLE|WANDB|HF|GH|OPENAI|ANTHROPIC)_|PG[A-Z]|MYSQL_PWD$|GITHUB_TOKEN$|SENTRY_DSN$)/
 
-/** `files` is the whole project. Python is edited; tests, shell scripts and dbt's files tell what must stay. */
+/**
+ * Returns the edits for a project. `files` must be the whole project: only Python files are edited, but tests, shell
+ * scripts and dbt files determine which reads must stay.
+ */
 export async function editDagCode(files: readonly CodeFile[], options: EditOptions): Promise<CodeEdits> {
   const parse = await pythonParser()
   const { uses: all, files: dagCode } = await readDagCode(files.filter(({ path }) => isCodeFile(path)))
@@ -43,7 +47,7 @@ export async function editDagCode(files: readonly CodeFile[], options: EditOptio
       return [{ path: file.path, text: spliced(file.text, [...moves, ...ready]) }]
     })
     const broken = edited.filter(({ text }) => parse(text, (root) => root.hasError))
-    // Edits in other files may depend on those of a refused file, so all is decided again.
+    // Edits in other files may depend on the rejected edits, so mark these reads as broken and plan everything again.
     for (const [use] of broken.flatMap(({ path }) => byFile.get(path) ?? [])) outcomes.set(use, 'broken')
     if (broken.length > 0) continue
     return {
@@ -65,15 +69,17 @@ function decide(
   options: EditOptions,
 ): { edits: Map<Use, Edit | Ready>; left: Map<Use, Reason>; needs: NeededEntry[] } {
   const values = groupBy([...outcomes.values()].filter(isCandidate), ({ read }) => `${read.kind} ${read.name}`)
-  const bonds = new Map([...values].map(([key, value]) => [key, bondOf(value, files, uses, options)]))
-  // An id that the code asks for may lie in a database that nobody has read, and Vault would hide it.
+  const blockers = new Map([...values].map(([key, value]) => [key, bondOf(value, files, uses, options)]))
+  // An id that the code already requests may exist in a database that was not read, and a new Vault entry would shadow
+  // it.
   const asked = (kind: Use['kind']): string[] => uses.filter((use) => use.kind === kind).map(({ id }) => id)
-  // `Variable.get("x")` and AIRFLOW_VAR_X mean one value. The plain name X means another.
+  // `Variable.get("x")` and AIRFLOW_VAR_X refer to the same value, but a plain environment variable X is a different
+  // one.
   const isOtherValue = (id: string): boolean =>
     [id, id.toUpperCase()].some((name) => values.has(`environment ${name}`)) ||
     !values.has(`environment AIRFLOW_VAR_${id.toUpperCase()}`)
   const { needs, targets } = entriesFor(
-    [...values].filter(([key]) => bonds.get(key) === undefined).map(([, value]) => value),
+    [...values].filter(([key]) => blockers.get(key) === undefined).map(([, value]) => value),
     {
       connections: new Set([...(options.taken?.connections ?? []), ...asked('connection')]),
       variables: new Set([...(options.taken?.variables ?? []), ...asked('variable').filter(isOtherValue)]),
@@ -88,12 +94,12 @@ function decide(
     } else if (!isCandidate(outcome)) edits.set(use, outcome)
     else if (targets.has(outcome) || (isFault && use.kind !== 'environment'))
       edits.set(use, { ...outcome, target: targets.get(outcome) })
-    else if (isFault) left.set(use, bonds.get(`${use.kind} ${use.id}`) ?? 'taken')
+    else if (isFault) left.set(use, blockers.get(`${use.kind} ${use.id}`) ?? 'taken')
   }
   return { edits, left, needs }
 }
 
-/** What ties a value to the place where it lies. */
+/** Returns the reason why a value cannot be moved, or undefined if it can. */
 function bondOf(
   value: Value,
   files: readonly CodeFile[],
@@ -122,8 +128,8 @@ function bondOf(
 }
 
 function described({ read, target, tasks, templates }: Edit): string {
-  if (target?.field) return `${read.name} is read as ${target.field} of the connection ${target.id}.`
-  if (target) return `${read.name} is read as the variable ${target.id}.`
-  if (tasks.length + templates.length === 0) return `The unused read of the connection ${read.name} is deleted.`
-  return `The ${read.kind} ${read.name} is read when the task runs.`
+  if (target?.field) return `${read.name} is now read from the ${target.field} field of the connection ${target.id}.`
+  if (target) return `${read.name} is now read from the variable ${target.id}.`
+  if (tasks.length + templates.length === 0) return `Removed an unused read of the connection ${read.name}.`
+  return `The ${read.kind} ${read.name} is now read when the task runs.`
 }

@@ -1,13 +1,13 @@
 /**
- * The names of one file. An edit needs certainty where a finding can guess: a name means what was imported only if
- * nothing else in the file binds it.
+ * Resolves the names in one Python file. Edits need more certainty than findings do, so a name resolves to its import
+ * only if nothing else in the file binds it.
  */
 import type { CodeFile } from '../facts.ts'
 import type { Node } from '../parser.ts'
 import { field, parentAs, partsOf } from './tree.ts'
 
 interface Import {
-  /** `*` for all names of a module. */
+  /** The local name, or `*` for a wildcard import. */
   readonly local: string
   readonly dotted: string
   readonly statement: Node
@@ -16,7 +16,7 @@ interface Import {
 export interface Module extends CodeFile {
   readonly root: Node
   readonly imports: readonly Import[]
-  /** Every identifier with this text, also attributes and keywords. */
+  /** Returns every identifier with this name, including attributes and keyword arguments. */
   spelled(name: string): readonly Node[]
 }
 
@@ -50,7 +50,7 @@ function importsOf(path: string, statement: Node): Import[] {
   })
 }
 
-/** Whether the node is assigned, deleted or declared here. */
+/** Checks whether the node is the target of an assignment, deletion or declaration. */
 export function isBound(node: Node): boolean {
   const { parent } = node
   if (parent === null) return false
@@ -62,7 +62,7 @@ export function isBound(node: Node): boolean {
 
 const isInImport = ({ parent }: Node): boolean => /import/.test(`${parent?.type} ${parent?.parent?.type}`)
 
-/** Where the name stands for a variable, outside of imports. */
+/** Returns the identifiers that refer to the variable `name`, excluding imports. */
 export const mentionsOf = (module: Module, name: string): Node[] =>
   module
     .spelled(name)
@@ -71,7 +71,10 @@ export const mentionsOf = (module: Module, name: string): Node[] =>
 
 const meanings = new WeakMap<Module, Map<string, string>>()
 
-/** `airflow.models.Variable.get` for `V.get`. Empty for what is not imported. */
+/**
+ * Resolves an expression to its dotted import path, such as `airflow.models.Variable.get` for `V.get`. Returns an empty
+ * string if the name is not imported.
+ */
 export function fullName(module: Module, node: Node | undefined): string {
   if (node?.type === 'attribute') {
     const owner = fullName(module, field(node, 'object'))
@@ -87,19 +90,23 @@ export function fullName(module: Module, node: Node | undefined): string {
 function meaningOf(module: Module, name: string): string {
   const [first, ...others] = module.imports.filter(({ local }) => local === name).map(({ dotted }) => dotted)
   if (first === undefined || mentionsOf(module, name).some(isBound)) return ''
-  // Code for two lines of Airflow imports one class from two places.
+  // Code that supports both Airflow 2 and 3 imports the same class from two different modules.
   const agree = others.every((other) => other === first || [first, other].every((one) => one.startsWith('airflow.')))
   return agree ? first : ''
 }
 
-/** Airflow's own decorators without their module (`task.branch`); others are empty. */
+/**
+ * Returns the names of a definition's decorators without their module, such as `task.branch`. Decorators that are not
+ * from Airflow are returned as empty strings.
+ */
 export const decoratorsOf = (module: Module, definition: Node): string[] =>
   partsOf(parentAs(definition, 'decorated_definition', 'definition'))
     .filter(({ type }) => type === 'decorator')
     .map((decorator) => {
       const [written] = partsOf(decorator)
       const [head, ...rest] = (field(written, 'function') ?? written)?.text.split('.') ?? []
-      // `dag = my_dag()` and `for task in …` are usual, and leave the decorators above them what they are.
+      // Ignore rebinding here: `dag = my_dag()` and `for task in …` are common, and do not affect earlier `@dag` and
+      // `@task` decorators.
       const dotted = [module.imports.find(({ local }) => local === head)?.dotted, ...rest].join('.')
       return /^airflow\.(?:decorators|sdk|models\.dag)\.(.+)/.exec(dotted)?.[1] ?? ''
     })

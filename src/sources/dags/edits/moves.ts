@@ -1,4 +1,7 @@
-/** Where one read can go so that it happens in a task. The answer is plain data, and outlives the tree. */
+/**
+ * Determines how to move a read so that it runs inside a task. The result is plain data, so it stays valid after the
+ * syntax tree is freed.
+ */
 import type { Node } from '../parser.ts'
 import { buildsDag, fullName, isBound, mentionsOf, type Module } from './module.ts'
 import { everyUseElsewhere, type Project } from './project.ts'
@@ -21,11 +24,14 @@ import {
   topOf,
 } from './tree.ts'
 
-/** A read inside a task: the old one, or a copy of a top-level assignment. */
+/** A read inside a task: either an existing read, or a copy of a top-level assignment. */
 export type TaskSite = {
-  /** The offset of the function. */
+  /** The offset of the enclosing task function. */
   readonly scope: number
-  /** The offset of the block, and the line in it before which a connection can be fetched for this and later reads. */
+  /**
+   * The line before which a connection lookup can be inserted to serve this read and later ones. `block` is the offset
+   * of the enclosing block.
+   */
   readonly lead: (LineStart & { readonly block: number }) | undefined
 } & (
   | { readonly how: 'in-place'; readonly span: Span }
@@ -38,7 +44,7 @@ export interface Move {
   readonly removal?: Span
 }
 
-/** Nodes that evaluate all their parts, once. */
+/** Matches node types that evaluate each of their children exactly once. */
 const UNCONDITIONAL =
   /^(?:expression_statement|return_statement|assignment|call|argument_list|keyword_argument|dictionary|pair|list|tuple|expression_list|parenthesized_expression|attribute|binary_operator|string|concatenated_string|interpolation|with_statement|with_clause|with_item|as_pattern)$/
 const LOOKS_UP_NAMES = /\b(?:globals|locals|vars)\(\)(?!\[[^\n]*\]\s*=[^=])|(?<![\w.])(?:eval|exec)\(|\bsys\.modules\b/
@@ -59,7 +65,7 @@ const isCaught = (node: Node, byAnyHandler: boolean): boolean =>
     .filter(({ type, text }) => type === 'except_clause' || (type === 'with_clause' && /\bsuppress\(/.test(text)))
     .some(({ text }) => byAnyHandler || /\b(?:KeyError|LookupError|Airflow\w+)\b/.test(text.split(':')[0] ?? ''))
 
-/** The read with an `int(…)` or `float(…)` around it. */
+/** Returns the `int(…)` or `float(…)` call that wraps the read, or the read itself if there is none. */
 function converted(module: Module, node: Node): Node {
   const call = node.parent?.type === 'argument_list' && node.parent.namedChildCount === 1 ? node.parent.parent : null
   const name = field(call, 'function')?.text ?? ''
@@ -70,7 +76,7 @@ function inPlace(project: Project, module: Module, node: Node): Move | Reason {
   const task = taskFunctionOf(project, module, node)
   if (task === undefined || !runsInTask(project, module, node)) return 'outside'
   const above = ancestorsOf(node)
-  // `f"{x=}"` prints its own code.
+  // `f"{x=}"` includes its own source code in the output, so editing the expression would change the string.
   if (above.some((one) => one.type === 'interpolation' && one.children.some(({ type }) => type === '='))) return 'form'
   const way = above.slice(
     0,
@@ -136,7 +142,10 @@ function isInOwnProcess(project: Project, module: Module, use: Node): boolean {
   return task === undefined || startsTask(module, task)
 }
 
-/** Whether the statement always runs with its file or DAG, and its block can do without it. */
+/**
+ * Checks whether the statement runs unconditionally when its file or DAG loads, and can be removed without leaving its
+ * block empty.
+ */
 function standsAlone(module: Module, statement: Node): boolean {
   const opensDag = (node: Node): boolean =>
     node.type === 'with_statement' &&
@@ -156,7 +165,7 @@ function standsAlone(module: Module, statement: Node): boolean {
 const isExported = (project: Project, module: Module, name: string): boolean =>
   module.spelled('__all__').length > 0 || !everyUseElsewhere(project, module, name, () => false)
 
-/** Whether this use may change a dict or a connection, or hand it to code that does. */
+/** Checks whether this use may mutate a dict or connection, or pass it to code that does. */
 function mayChange(read: Read, use: Node): boolean {
   if (read.kind !== 'connection') return read.isJson || /[[{]/.test(read.fallback ?? '')
   const attribute = parentAs(use, 'attribute', 'object')

@@ -1,4 +1,7 @@
-/** Follows a name into the files that import it. A file is parsed only when its imports mention the name's module. */
+/**
+ * Tracks a name through the files that import it. A file is parsed only if its imports mention the module that defines
+ * the name.
+ */
 import type { CodeFile } from '../facts.ts'
 import type { Node, ParsePython } from '../parser.ts'
 import { fullName, mentionsOf, type Module, moduleOf } from './module.ts'
@@ -6,9 +9,9 @@ import { parentAs } from './tree.ts'
 
 export interface Project {
   readonly python: readonly CodeFile[]
-  /** Paths of what Airflow loads: no scripts, no tests. */
+  /** The paths of the files that Airflow loads, excluding scripts and tests. */
   readonly dagCode: ReadonlySet<string>
-  /** May hold files that do not import it. */
+  /** Returns the files that may import `file`. The result can include false positives. */
   importersOf(file: CodeFile): readonly CodeFile[]
   open<T>(file: CodeFile, read: (module: Module) => T): T
 }
@@ -34,7 +37,7 @@ export function projectOf(files: readonly CodeFile[], dagCode: readonly string[]
   }
 }
 
-/** Whether `accepts` holds for each import and each mention of a top-level name in other files. */
+/** Checks whether `accepts` returns true for every import and use of a top-level name in other files. */
 export function everyUseElsewhere(
   project: Project,
   home: CodeFile,
@@ -62,7 +65,7 @@ export function everyUseElsewhere(
         module.imports.every(({ local, dotted, statement }) => {
           if (isOurs(dotted, '.*')) return follows(name)
           if (isOurs(dotted, `.${name}`)) return accepts(module, statement) && follows(local)
-          // A module that is handed on, as to getattr, can be asked for any name.
+          // If the module object itself is passed around, for example to getattr, any of its names may be accessed.
           return !isOurs(dotted, '') || mentionsOf(module, local).every((use) => parentAs(use, 'attribute', 'object'))
         })
       )

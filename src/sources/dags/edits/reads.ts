@@ -1,4 +1,4 @@
-/** The reads whose whole meaning stands in their own text: a known function, a literal key, a literal default. */
+/** Parses self-contained reads: calls to a known function with a literal key and, optionally, a literal default. */
 import type { Use } from '../facts.ts'
 import type { Node } from '../parser.ts'
 import { fullName, isBound, type Module } from './module.ts'
@@ -7,10 +7,10 @@ import { field, partsOf, plainString } from './tree.ts'
 export interface Read {
   readonly kind: Use['kind']
   readonly name: string
-  /** The Python that gives the result where there is no value. Undefined: the read raises. */
+  /** The Python expression that the read returns if the value is missing. Undefined if the read raises instead. */
   readonly fallback: string | undefined
   readonly isJson: boolean
-  /** The quote around the key, which is known to be allowed in this place. */
+  /** The quote character around the key. Generated code reuses it, because it is known to be valid at this position. */
   readonly quote: string
 }
 

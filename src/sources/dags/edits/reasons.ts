@@ -1,27 +1,33 @@
-/** Why a read stays as it is, in words for the person who has to change it. */
+/** Messages that explain why a read was not edited, for the user who has to change it manually. */
 export const REASONS = {
-  accepted: 'A comment accepts the read as it is.',
-  syntax: 'The file has a syntax error.',
-  generated: 'The file is generated, or one of many that differ in names alone. Change what makes them.',
-  form: 'The read has a form for which no edit is known to be safe, such as a key or default that is computed.',
-  shape: 'The value is needed while the file loads. Keep it in a file or a plain setting of the deployment.',
-  operator: 'The argument is not known to be rendered as a template. Read the value inside the task.',
-  text: 'A template gives text, and here the value may be something else. Read it inside the task.',
-  rendered: 'The value may be, or name, a template that Airflow renders. A second template would prevent that.',
-  jinja: 'The DAG may render templates in its own way. Read the value inside the task.',
-  assigned: 'The name is assigned more than once, under a condition, or in a line with other code.',
-  exported: 'Other code may use the name. Make it a function, and call that inside the tasks.',
-  unused: 'Nothing uses the value. Delete the read if it is not meant as a check.',
-  outside: 'The function may run outside of a task: while a file loads, or in a script, test or other Python.',
-  shared: 'Several calls share one object and may change it.',
-  caught: 'The code catches a missing value, and Airflow would raise another error for it.',
-  written: 'The project also writes this value, so the time and place of the read matter.',
-  child: 'A library or another program may read the same name from the environment.',
-  value: 'No value was found that could go into Vault.',
-  taken: 'The id that the value would get belongs to something else.',
-  elsewhere: 'The name also stands in a place that cannot be edited, and two copies of a secret drift apart.',
-  replaced: 'Other code may rely on this entry of the environment. Name the connection or value where it is used.',
-  broken: 'The edited file would not parse.',
+  accepted: 'Not edited: a comment suppresses the finding for this read.',
+  syntax: 'Not edited: the file has a syntax error.',
+  generated:
+    'Not edited: the file is generated, or is one of many nearly identical files. Change the generator instead.',
+  form: 'Not edited: this kind of read cannot be rewritten safely, for example because its key or default is computed.',
+  shape: 'Not edited: the value is needed at parse time. Store it in a file or a regular deployment setting.',
+  operator: 'Not edited: the operator argument may not support templates. Read the value inside the task.',
+  text: 'Not edited: a template always produces a string, but this code may need another type. Read the value inside the task.',
+  rendered:
+    'Not edited: the value may contain Jinja or name a template file, which Airflow would no longer render if the value itself came from a template.',
+  jinja: 'Not edited: the DAG may use custom template rendering. Read the value inside the task.',
+  assigned: 'Not edited: the Python variable is assigned more than once, conditionally, or on a line with other code.',
+  exported:
+    'Not edited: other code may use this Python variable. Turn it into a function and call the function inside the tasks.',
+  unused: 'Not edited: the value is never used. Delete the read unless it is meant to check that the value exists.',
+  outside:
+    'Not edited: the function may run outside a task, such as at parse time or in a script, a test or another Python environment.',
+  shared: 'Not edited: several calls share the same object and may modify it.',
+  caught: 'Not edited: the code catches the error for a missing value, and Airflow would raise a different error.',
+  written: 'Not edited: the project also writes this value, so moving the read could change its result.',
+  child: 'Not edited: a library or another program may read the same environment variable.',
+  value: 'Not edited: no value was found to store in Vault.',
+  taken: 'Not edited: the id that this value would get in Vault is already in use.',
+  elsewhere:
+    'Not edited: the same name is used in code that cannot be edited, and two copies of the secret could get out of sync.',
+  replaced:
+    'Not edited: other code may rely on this environment variable. Refer to the connection or value directly where it is used.',
+  broken: 'Not edited: the edit would cause a syntax error.',
 } as const
 
 export type Reason = keyof typeof REASONS

@@ -1,4 +1,6 @@
-/** Turns the decided moves of one file into splices of its text. Everything between the splices stays byte for byte. */
+/**
+ * Converts the planned moves for one file into text splices. Everything between the splices is preserved byte for byte.
+ */
 import { type Candidate, type Target } from './entries.ts'
 import { isBound, mentionsOf, type Module } from './module.ts'
 import type { TaskSite } from './moves.ts'
@@ -8,7 +10,7 @@ import { lineEndOf } from '../../../base/text/edit.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 
 export interface Edit extends Candidate {
-  /** Undefined: the value stays where it lies. */
+  /** The entry that the value moves to. Undefined if only the read moves and the value stays where it is stored. */
   readonly target: Target | undefined
 }
 
@@ -18,7 +20,7 @@ const HOMES = {
 } as const
 
 export function splicesOf(module: Module, edits: readonly Edit[], version: 2 | 3): Splice[] {
-  // A file with the imports of Airflow 2 runs on both lines, and goes on doing so.
+  // A file with Airflow 2 imports runs on both Airflow 2 and 3. Add the same style of import to keep it that way.
   const airflow = module.imports.some(({ dotted }) => /^airflow\.(?:models|hooks|decorators)\b/.test(dotted))
     ? 2
     : version
@@ -61,7 +63,7 @@ export function splicesOf(module: Module, edits: readonly Edit[], version: 2 | 3
 
   const expression = ({ target, text, read: { quote, fallback } }: Edit, site: TaskSite): string => {
     if (target === undefined) return text
-    // The keyword for a default differs between Airflow's two classes. Its position does not.
+    // Pass the default positionally, because its keyword differs between Airflow's two `Variable` classes.
     if (target.field === undefined)
       return `${imported('Variable', HOMES[airflow].Variable)}.get(${quote}${target.id}${quote}${fallback === undefined ? '' : `, ${fallback}`})`
     const connection = fetched.get(site) ?? fetch(target.id, quote)
@@ -88,7 +90,7 @@ function templateSplices(edits: readonly Edit[]): Splice[] {
     const [{ formatted }] = group
     if (formatted === undefined) return group.map((site) => ({ ...site, text: site.quote + site.jinja + site.quote }))
     if (formatted.braces > 2 * group.length) return group.map((site) => ({ ...site, text: `{{${site.jinja}}}` }))
-    // Nothing is left to format: the `f` goes, and the braces need no doubling.
+    // No f-string placeholders remain, so remove the `f` prefix and do not double the braces.
     return [
       { start: formatted.at, end: formatted.at + 1, text: '' },
       ...group.map((site) => ({ ...site, text: site.jinja })),
@@ -96,9 +98,12 @@ function templateSplices(edits: readonly Edit[]): Splice[] {
   })
 }
 
-/** The name under which every function of the file can reach a class of Airflow. */
+/**
+ * Returns the local name of an Airflow class that is imported at module level and never rebound, or undefined if there
+ * is no such import.
+ */
 function airflowClass(module: Module, name: string): string | undefined {
-  // The class Connection of airflow.models has no `get`.
+  // Only the SDK's `Connection` class has `get`. The one in airflow.models does not.
   const home = name === 'Connection' ? 'airflow.sdk.' : 'airflow.'
   return module.imports.find(
     ({ local, dotted, statement }) =>
@@ -110,13 +115,13 @@ function airflowClass(module: Module, name: string): string | undefined {
   )?.local
 }
 
-function freeName(module: Module, wishes: readonly string[]): string {
+function freeName(module: Module, candidateNames: readonly string[]): string {
   const isFree = (name: string): boolean =>
     mentionsOf(module, name).length === 0 && !module.imports.some(({ local }) => local === name)
-  return wishes.find(isFree) ?? freeName(module, [`${wishes.at(-1)}_`])
+  return candidateNames.find(isFree) ?? freeName(module, [`${candidateNames.at(-1)}_`])
 }
 
-/** Below the last import of Airflow or of `*`, or else below the last import. */
+/** Returns the offset for a new import: after the last Airflow or wildcard import, or else after the last import. */
 function importPlace({ imports, text, root }: Module): number {
   const lines = imports.filter(
     ({ statement }) => statement.parent?.type === 'module' && text[(linesOf(text, statement)?.end ?? 0) - 1] === '\n',
@@ -130,10 +135,10 @@ export function spliced(text: string, splices: readonly Splice[]): string {
   let done = 0
   const sorted = splices.toSorted((a, b) => a.start - b.start || a.end - b.end)
   for (const [index, { start, end, text: put }] of sorted.entries()) {
-    if (start < done) throw new Error('two edits of DAG code overlap')
+    if (start < done) throw new Error('two edits to the same DAG file overlap')
     result += text.slice(done, start) + put
     done = end
-    // A paragraph that goes takes the empty line above it along.
+    // When a whole paragraph of code is removed, also remove the blank line above it.
     const endsParagraph =
       put === '' && sorted[index + 1]?.start !== end && /^\n\r?\n/.test(text.slice(end - 1, end + 2))
     if (endsParagraph) result = result.replace(/(?<=\n)\r?\n$/, '')

@@ -1,4 +1,4 @@
-/** Goes through the reads that `readDagCode` found, and says of each where it could go, or why it has to stay. */
+/** Determines, for each read that `readDagCode` found, where it can be moved or why it must stay. */
 import type { CodeFile, Use } from '../facts.ts'
 import type { Node } from '../parser.ts'
 import { defaultConnection } from './default-connection.ts'
@@ -12,7 +12,7 @@ import type { Splice } from './tree.ts'
 import type { EditOptions } from './contract.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 
-/** An edit that depends on no other file. */
+/** A finished edit that does not depend on any other file. */
 export interface Ready {
   readonly splices: readonly Splice[]
   readonly what: string
@@ -24,7 +24,7 @@ const GENERATED =
   /auto-?generated|@generated|do not (?:edit|modify)|generated (?:file|code|automatically)|(?:#|"""|(?:file|dag|code) (?:is|was)|automatically)\s*generated/i
 const OWN_JINJA =
   /render_template_as_native_obj(?!\s*=\s*False)|jinja_environment_kwargs|template_undefined|user_defined_macros[^]*["'](?:var|conn)["']/
-/** So many files that differ in their strings and numbers alone come from a generator. */
+/** If at least this many files differ only in their strings and numbers, they are assumed to be generated. */
 const MANY = 10
 
 export function survey(project: Project, uses: readonly Use[], options: EditOptions): Map<Use, Outcome> {
@@ -63,7 +63,7 @@ export function survey(project: Project, uses: readonly Use[], options: EditOpti
         ({ startPosition: { row, column } }) => `${row + 1} ${column + 1}`,
       )
       for (const use of byFile.get(file.path) ?? []) {
-        // In `Variable.get("a").strip()` the read is the innermost node that starts there.
+        // In `Variable.get("a").strip()`, several nodes start at the same position, and the read is the innermost one.
         outcomes.set(use, barred || outcomeOf(module, use, nodes.get(`${use.line} ${use.column}`)?.at(-1)))
       }
     })
@@ -71,7 +71,7 @@ export function survey(project: Project, uses: readonly Use[], options: EditOpti
   return outcomes
 }
 
-/** Whether `use`, whose id may be computed in part, can be about the same value. */
+/** Checks whether `use`, whose id may be partly computed, could refer to the value with this kind and id. */
 export function mayMean(use: Use, { kind, id }: Pick<Use, 'kind' | 'id'>): boolean {
   if (use.kind === 'environment' && kind !== 'environment')
     return use.id === `AIRFLOW_${kind === 'variable' ? 'VAR' : 'CONN'}_${id.toUpperCase()}`
@@ -80,14 +80,17 @@ export function mayMean(use: Use, { kind, id }: Pick<Use, 'kind' | 'id'>): boole
   return id.startsWith(known[0] ?? '') && id.endsWith(known.at(-1) ?? '')
 }
 
-/** Whether the file makes its DAG by itself, with all arguments in sight. */
+/** Checks whether the file creates its own DAG, with all arguments visible and no custom Jinja settings. */
 const hasPlainDag = (project: Project, file: CodeFile): boolean =>
   /\bDAG\(|@dag\b/.test(file.text) &&
   !OWN_JINJA.test(file.text) &&
   !/\*\*(?!kwargs|context)\w/.test(file.text) &&
   project.importersOf(file).length === 0
 
-/** A first import of Airflow would break a script that loads this module. */
+/**
+ * Checks whether a module that does not import Airflow may be loaded by a script. Adding an Airflow import would break
+ * that script.
+ */
 const loadsWithoutAirflow = (project: Project, module: Module): boolean =>
   !module.imports.some(({ dotted }) => /^airflow\b/.test(dotted)) &&
   (module.text.includes('__main__') ||

@@ -1,6 +1,7 @@
 /**
- * Proves that a function runs in Airflow's own task process and nowhere else. "Not at parse time" is too little for an
- * edit: scripts, tests and virtualenv tasks cannot ask Airflow for a secret. So each mention must be a known way in.
+ * Verifies that a function only ever runs in an Airflow task process. Knowing that it does not run at parse time is not
+ * enough, because scripts, tests and virtualenv tasks cannot read secrets through Airflow. Every use of the function
+ * must therefore be a recognized task entry point.
  */
 import type { Node } from '../parser.ts'
 import { decoratorsOf, fullName, mentionsOf, type Module } from './module.ts'
@@ -13,15 +14,18 @@ const RUNS_CALLABLE =
 
 const proven = new WeakMap<Project, Map<string, boolean>>()
 
-/** The outermost function around the node that runs in tasks alone. */
+/** Returns the outermost enclosing function that only runs in tasks. */
 export function taskFunctionOf(project: Project, module: Module, node: Node): Node | undefined {
   const scopes = scopesOf(node)
-  // Airflow's look-ups block, which an event loop does not bear.
+  // Skip async functions: Airflow's lookups are blocking and would stall the event loop.
   if (!project.dagCode.has(module.path) || scopes.some((scope) => scope.firstChild?.type === 'async')) return undefined
   return scopes.findLast((scope) => scope.type === 'function_definition' && isTaskOnly(project, module, scope))
 }
 
-/** Whether the node itself runs in the task. A function that a task hands on may run in a pool, or on Spark's workers. */
+/**
+ * Checks whether the node runs directly in the task process. A function that a task passes to other code may run in a
+ * pool or on Spark workers instead.
+ */
 export function runsInTask(project: Project, module: Module, node: Node): boolean {
   const [scope] = scopesOf(node)
   return (
@@ -31,7 +35,7 @@ export function runsInTask(project: Project, module: Module, node: Node): boolea
   )
 }
 
-/** Whether Airflow itself calls the function, and so once in a process. */
+/** Checks whether only Airflow calls the function, which means that it runs once per process. */
 export function startsTask(module: Module, definition: Node): boolean {
   const uses = usesOf(module, definition)
   return isTask(module, definition) || (uses.length > 0 && uses.every((use) => isHandedOver(module, use)))
@@ -46,7 +50,7 @@ function isTaskOnly(project: Project, module: Module, definition: Node): boolean
   const known = proven.get(project) ?? new Map<string, boolean>()
   const key = `${module.path} ${definition.startIndex}`
   if (!known.has(key)) {
-    // Functions that call each other prove nothing.
+    // Cache `false` first, so that mutually recursive functions do not count as task-only.
     proven.set(project, known.set(key, false))
     known.set(key, prove(project, module, definition))
   }
@@ -76,7 +80,7 @@ function prove(project: Project, module: Module, definition: Node): boolean {
     const called = parentAs(parentAs(use, 'attribute', 'object') ?? use, 'call', 'function')
     return isHandedOver(user, use) || (called !== undefined && runsInTask(project, user, use))
   })
-  // Airflow finds a hook by its conn_type too, and calls it from its web server.
+  // Airflow can also find a hook by its conn_type, and calls these methods from its web server.
   return isAccepted && isUsed && !/\bdef (?:test_connection|get_connection_form_widgets)\b/.test(definition.text)
 }
 

@@ -1,4 +1,6 @@
-/** Decides whether a template can stand in for a value in an operator's argument, and writes that template. */
+/**
+ * Decides whether a value in an operator argument can be replaced with a Jinja template, and generates that template.
+ */
 import type { Node } from '../parser.ts'
 import { buildsDag, fullName, type Module } from './module.ts'
 import { OPERATORS } from '../operators.ts'
@@ -7,15 +9,18 @@ import type { Reason } from './reasons.ts'
 import { field, keywordOf, parentAs, partsOf, plainString, scopesOf, type Span, spanOf } from './tree.ts'
 
 export interface TemplateSite extends Span {
-  /** The keys and attributes that the code takes from the value. */
+  /** The chain of keys and attributes that the code accesses on the value. */
   readonly steps: readonly string[]
   readonly quote: string
-  /** The f-string around it: where its `f` stands, and how many braces it has. */
+  /** The enclosing f-string, if any: the offset of its `f` prefix and its number of braces. */
   readonly formatted: { readonly at: number; readonly braces: number } | undefined
 }
 
 const KEY = /^[A-Za-z0-9][\w./ -]*$/
-/** Jinja would find an attribute of the dict, or of Airflow's accessor, before the key. */
+/**
+ * Keys that need bracket syntax, because with dot syntax Jinja would find an attribute of the dict or of Airflow's
+ * accessor first.
+ */
 const ATTRIBUTES = /^(?:get|var|items|keys|values|pop|popitem|copy|clear|update|setdefault|fromkeys)$/
 const CONNECTION_FIELD = /^(?:host|port|login|password|schema)$/
 const SIMPLE_TEXT = /^(["'])[\w .,:/@=+-]*\1$/
@@ -67,7 +72,10 @@ export function templateSite(module: Module, read: Read, use: Node): TemplateSit
   }
 }
 
-/** What stands between the braces. It uses `['a-b']`, since `.get('a-b')` does not fail for a missing key on Airflow 3. */
+/**
+ * Returns the Jinja expression for a read, without the braces. Uses `['a-b']` because `.get('a-b')` does not fail for a
+ * missing key on Airflow 3.
+ */
 export function jinjaOf({ kind, name, isJson, fallback }: Read, { steps, quote }: TemplateSite): string {
   const quoted = (text: string): string => (quote === '"' ? `'${text}'` : `"${text}"`)
   if (fallback !== undefined) return `var.value.get(${quoted(name)}, ${quoted(fallback.slice(1, -1))})`
@@ -77,7 +85,10 @@ export function jinjaOf({ kind, name, isJson, fallback }: Read, { steps, quote }
   return root + [name, ...steps].map(step).join('')
 }
 
-/** Follows `CFG["a"]["b"]` and `conn.host` outwards. */
+/**
+ * Extends a use to include accesses such as `CFG["a"]["b"]` and `conn.host`. Returns the outermost node and the
+ * accessed keys.
+ */
 function taken(read: Read, use: Node): { value: Node; steps: string[] } {
   let value = use
   const steps: string[] = []
@@ -114,7 +125,10 @@ function literalText(part: Node): string {
   return /f/i.test(part.parent?.firstChild?.text ?? '') ? part.text.replaceAll(/([{}])\1/g, '$1') : part.text
 }
 
-/** Airflow renders the items of lists and the values of dicts, but no keys. */
+/**
+ * Returns the keyword argument that contains the node, if Airflow would render the node. Airflow renders list items and
+ * dict values, but not dict keys.
+ */
 function argumentOf(node: Node): Node | undefined {
   const holder = parentAs(node, 'pair', 'value')?.parent
   if (holder?.type === 'dictionary') return argumentOf(holder)
@@ -122,7 +136,10 @@ function argumentOf(node: Node): Node | undefined {
   return parentAs(node, 'keyword_argument', 'value')
 }
 
-/** Code that reads the argument back, or runs the operator by itself, would see the template unrendered. */
+/**
+ * Checks whether the code may read the argument back or run the operator directly, in which case it would see the
+ * unrendered template.
+ */
 const isUnusual = (module: Module, call: Node, name: string): boolean =>
   keywordOf(call, 'templates_exts') !== undefined ||
   [name, 'template_fields', 'template_ext'].some((one) => isAttribute(module, one)) ||

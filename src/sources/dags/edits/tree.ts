@@ -1,4 +1,4 @@
-/** Where a node stands in its tree and in the lines of the text. */
+/** Helpers for locating a node in its syntax tree and in the source lines. */
 import type { Node } from '../parser.ts'
 
 export interface Span {
@@ -10,7 +10,7 @@ export interface Splice extends Span {
   readonly text: string
 }
 
-/** The start of a line, before which statements can be put. */
+/** The start of a line before which statements can be inserted. */
 export interface LineStart {
   readonly at: number
   readonly indent: string
@@ -26,24 +26,27 @@ export const partsOf = (node: Node | null | undefined): Node[] =>
 export const holds = (outer: Node | undefined, inner: Node): boolean =>
   outer !== undefined && outer.startIndex <= inner.startIndex && inner.endIndex <= outer.endIndex
 
-/** The parent, if it is of this type and has the node in this role. */
+/** Returns the node's parent if the parent has this type and the node is its `role` field. */
 export function parentAs(node: Node | undefined, type: string, role: string): Node | undefined {
   const parent = node?.parent
   return parent?.type === type && field(parent, role)?.id === node?.id ? parent : undefined
 }
 
-/** From the inside out. */
+/** Returns the node's ancestors, innermost first. */
 export function ancestorsOf(node: Node): Node[] {
   const all: Node[] = []
   for (let above = node.parent; above !== null; above = above.parent) all.push(above)
   return all
 }
 
-/** The functions, classes and lambdas whose body holds the node. Default arguments and decorators lie outside. */
+/**
+ * Returns the functions, classes and lambdas whose body contains the node. Default arguments and decorators are not
+ * part of the body.
+ */
 export const scopesOf = (node: Node): Node[] =>
   ancestorsOf(node).filter((above) => SCOPES.has(above.type) && holds(field(above, 'body'), node))
 
-/** The text of a string that has no prefix and no escape. */
+/** Returns the content of a string literal, or undefined if it has a prefix or an escape sequence. */
 export const plainString = (node: Node | undefined): string | undefined =>
   node?.type === 'string' ? /^(["'])([^"'\\\r\n]*)\1$/.exec(node.text)?.[2] : undefined
 
@@ -55,7 +58,10 @@ export const keywordOf = (call: Node, name: string): Node | undefined =>
     'value',
   )
 
-/** Undefined if other code stands before the statement in its line. */
+/**
+ * Returns the start and indentation of the statement's line, or undefined if other code precedes the statement on that
+ * line.
+ */
 export function lineStartOf(text: string, statement: Node): LineStart | undefined {
   const at = text.lastIndexOf('\n', statement.startIndex) + 1 || (text.startsWith('\uFEFF') ? 1 : 0)
   const indent = text.slice(at, statement.startIndex)
@@ -63,7 +69,10 @@ export function lineStartOf(text: string, statement: Node): LineStart | undefine
   return /^[ \t]*$/.test(indent) && !continued ? { at, indent } : undefined
 }
 
-/** The whole lines of a statement that shares them with a comment at most. */
+/**
+ * Returns the span of the whole lines that a statement occupies, or undefined if they contain other code. A trailing
+ * comment is allowed.
+ */
 export function linesOf(text: string, statement: Node): (Span & { readonly comment: string }) | undefined {
   const start = lineStartOf(text, statement)?.at
   const rest = /^([ \t]*#[^\r\n]*)?[ \t]*(?:\r?\n|$)/.exec(text.slice(statement.endIndex))
@@ -71,14 +80,17 @@ export function linesOf(text: string, statement: Node): (Span & { readonly comme
   return { start, end: statement.endIndex + rest[0].length, comment: rest[1] ?? '' }
 }
 
-/** What goes when a statement is taken out. A comment behind it stays. */
+/** Returns the span to delete in order to remove a statement. A trailing comment is preserved. */
 export function removalOf(text: string, statement: Node): Span | undefined {
   const lines = linesOf(text, statement)
   if (lines === undefined || lines.comment === '') return lines
   return { start: statement.startIndex, end: statement.endIndex + lines.comment.indexOf('#') }
 }
 
-/** The start of a function or module: below its docstring, and above the comments of a function's first statement. */
+/**
+ * Returns the position for a new first statement in a function or module: after the docstring and, in a function,
+ * before any comments on the first statement.
+ */
 export function topOf(text: string, body: Node | undefined): LineStart | undefined {
   const [first, second] = partsOf(body)
   const documented = first?.type === 'expression_statement' && first.firstChild?.type.endsWith('string') === true

@@ -1,6 +1,6 @@
 /**
- * `plenum import airflow-db`: Airflow's database as a source. `src/airflow/db` reads the rows; this folder decrypts
- * them and turns them into connections and variables.
+ * The source for `plenum import airflow-db`. `src/airflow/db` reads the rows of Airflow's database, and this module
+ * decrypts them and converts them to connections and variables.
  */
 export { readAirflowDatabase } from './read-database.ts'
 export { createRowReader, type RowReader } from './row-reader.ts'

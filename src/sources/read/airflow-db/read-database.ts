@@ -1,10 +1,13 @@
-/** Reads all connections and variables of Airflow's database, in the order of their rows. */
+/** Reads all connections and variables from Airflow's database, in row order. */
 import type { AirflowDatabase } from '../../../airflow/db/index.ts'
 import type { Finding, FoundEntry, Reading } from '../found.ts'
 import type { RowReader } from './row-reader.ts'
 import { plural } from '../../../base/text/plural.ts'
 
-/** Rows that cannot be read are findings. @throws {ImportError} when the database cannot be read at all. */
+/**
+ * Reads the database and reports unreadable rows as findings.
+ * @throws {ImportError} if the database cannot be read at all.
+ */
 export async function readAirflowDatabase(
   database: AirflowDatabase,
   rows: RowReader,
@@ -22,7 +25,7 @@ export async function readAirflowDatabase(
       else blanked += 1
     }
   }, signal)
-  const moved = blanked === 0 ? [] : [`${plural(blanked, 'row was', 'rows were')} moved to Vault before`]
+  const moved = blanked === 0 ? [] : [`${plural(blanked, 'row was', 'rows were')} already moved to Vault`]
   return {
     source: 'airflow-db',
     label: database.target.label,

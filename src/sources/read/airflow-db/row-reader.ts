@@ -1,8 +1,8 @@
 /**
- * Turns a row of Airflow's database into a connection or variable in the form that Vault will hold, and decrypts it.
+ * Decrypts a row of Airflow's database and converts it to a connection or variable in the form that is stored in Vault.
  *
- * Invariant: each row is read by itself. One that cannot be read is a finding that names it and shows no piece of it.
- * The row's flags decide whether a value is encrypted, not how the value looks.
+ * Invariant: rows are read independently. An unreadable row becomes a finding that identifies the row but includes none
+ * of its values. Whether a value is encrypted is determined by the row's flags, not by how the value looks.
  */
 import { isEmptied, type RawRow } from '../../../airflow/db/index.ts'
 import { Fernet, FernetError, type JsonObject } from '../../../airflow/index.ts'
@@ -16,18 +16,18 @@ import { plural } from '../../../base/text/plural.ts'
 export type RowReading =
   | { readonly kind: 'found'; readonly found: FoundEntry }
   | { readonly kind: 'finding'; readonly finding: Finding }
-  /** `--finish` has emptied this row. */
+  /** The row was emptied by `--finish`. */
   | { readonly kind: 'blanked' }
 
 export interface RowReader {
-  /** A line for the report: `2 Fernet keys`. */
+  /** A description of the keys for the import report, such as `2 Fernet keys`. */
   readonly fact: string
   read(row: RawRow): RowReading
 }
 
 /**
- * @param keys The value of `[core] fernet_key`; `''`: Airflow encrypts nothing; undefined: not known.
- * @throws {ImportError} 'import-fernet-key', which says which of them is no key.
+ * @param keys The value of `[core] fernet_key`. Empty if Airflow does not use encryption, and undefined if unknown.
+ * @throws {ImportError} 'import-fernet-key' if a key is invalid. The message says which one.
  */
 export function createRowReader(keys: Sensitive<string> | undefined): RowReader {
   const cipher = cipherOf(keys)
@@ -48,7 +48,7 @@ export function createRowReader(keys: Sensitive<string> | undefined): RowReader 
   }
 }
 
-/** Ends the reading of one row. Never leaves this file. */
+/** Aborts reading the current row. Always caught within this file. */
 class RowProblem extends Error {
   override readonly name = 'RowProblem'
   readonly problem: Problem
@@ -114,16 +114,22 @@ function textIn({ columns }: RawRow, name: string): string | undefined {
   return value === undefined || value === null ? undefined : String(value)
 }
 
-/** The team's name, or else its id, which still says that the row belongs to a team. */
+/**
+ * Returns the team's name, or its id if the name is unavailable, so that the row is still known to belong to a team.
+ */
 function teamOf(row: RawRow): string | undefined {
   return row.team ?? textIn(row, 'team_name') ?? textIn(row, 'team_id')
 }
 
 function typeNotes(type: string): Note[] {
-  if (type === '') return [{ kind: 'dialect', text: 'it has no type: Airflow reads it, and finds no hook for it' }]
+  if (type === '')
+    return [{ kind: 'dialect', text: 'the connection has no type: Airflow can read it, but cannot find a hook for it' }]
   const notes = [...keptTypeNotes(type)]
   if (!/^[\w.-]{1,500}$/.test(type)) {
-    notes.push({ kind: 'dialect', text: 'its type has characters that no type of a hook has; it is stored as it is' })
+    notes.push({
+      kind: 'dialect',
+      text: 'the connection type contains characters that no hook type uses (imported unchanged)',
+    })
   }
   return notes
 }
@@ -135,11 +141,11 @@ function portOf(port: RawRow['columns'][string], notes: Note[]): number | undefi
   const number = typeof port === 'string' && /^\s*[+-]?\d{1,15}\s*$/.test(port) ? Number(port) : port
   if (typeof number !== 'number' || !Number.isSafeInteger(number)) throw new RowProblem(BAD_PORT)
   if (typeof port === 'string')
-    notes.push({ kind: 'normalised', text: 'its port is text in the database, and is stored as a number' })
+    notes.push({ kind: 'normalised', text: 'the port is a string in the database and is imported as a number' })
   if (number < 0 || number > HIGHEST_PORT) {
     notes.push({
       kind: 'dialect',
-      text: `its port is ${number}, which is none (0 to ${HIGHEST_PORT}); it is stored as it is`,
+      text: `port ${number} is outside the range 0 to ${HIGHEST_PORT} (imported unchanged)`,
     })
   }
   return number
@@ -152,8 +158,8 @@ function extraOf(text: string | undefined): Json | undefined {
 }
 
 /**
- * The clear text of a column; undefined for null. Empty text in a connection is never decrypted. In a variable that is
- * marked as encrypted it is, and that fails, as it does in Airflow.
+ * Returns a column's plaintext, or undefined if it is null. An empty string in a connection is never decrypted. An
+ * empty variable that is flagged as encrypted fails to decrypt, as it does in Airflow.
  */
 function decrypted(row: RawRow, column: string, flag: string, cipher: Cipher): string | undefined {
   const value = textIn(row, column)
@@ -173,7 +179,7 @@ interface Cipher {
 function cipherOf(keys: Sensitive<string> | undefined): Cipher {
   const count = keys === undefined || keys.reveal().trim() === '' ? 0 : keys.reveal().split(',').length
   if (keys === undefined || count === 0) {
-    const fact = keys === undefined ? 'no Fernet key given' : 'Airflow has no Fernet key'
+    const fact = keys === undefined ? 'no Fernet key specified' : 'Airflow has no Fernet key'
     return {
       fact,
       decrypt(_, column) {
@@ -201,7 +207,7 @@ function fernetOf(keys: Sensitive<string>): Fernet {
   } catch (cause) {
     if (!(cause instanceof FernetError)) throw cause
     throw new ImportError('import-fernet-key', cause.message, {
-      hint: 'give the value of [core] fernet_key as it is: all keys, separated by commas',
+      hint: 'pass the exact value of [core] fernet_key, with all keys separated by commas',
       cause,
     })
   }
@@ -211,18 +217,18 @@ function noKey(column: string): Problem {
   return {
     severity: 'error',
     code: 'import-row-encrypted',
-    text: `its ${column} is encrypted, and there is no Fernet key`,
-    hint: 'give the value of [core] fernet_key with --fernet-key-file',
+    text: `the ${column} column is encrypted, but no Fernet key is available`,
+    hint: 'pass a file that contains the value of [core] fernet_key with --fernet-key-file',
   }
 }
 
 function lostKey(column: string, count: number): Problem {
-  const keys = count === 1 ? 'the Fernet key does not open' : `none of the ${count} Fernet keys opens`
+  const keys = count === 1 ? 'the Fernet key cannot decrypt' : `none of the ${count} Fernet keys can decrypt`
   return {
     severity: 'error',
     code: 'import-row-key-lost',
-    text: `${keys} its ${column}: it was encrypted with another key, or altered`,
-    hint: 'Airflow cannot read it either; add the old key to the list, or enter the value again in Airflow',
+    text: `${keys} the ${column} column: the value was encrypted with a different key, or has been altered`,
+    hint: 'add the old key to the list of Fernet keys, or enter the value again in Airflow (which cannot decrypt it either)',
   }
 }
 
@@ -230,43 +236,46 @@ function unreadableBytes(columns: readonly string[]): Problem {
   return {
     severity: 'error',
     code: 'import-row-bytes',
-    text: `its ${columns.join(', ')} ${columns.length === 1 ? 'holds' : 'hold'} bytes that are no text`,
+    text: `the row contains binary data in the ${columns.join(', ')} ${columns.length === 1 ? 'column' : 'columns'}`,
     hint: 'enter the value again in Airflow',
   }
 }
 
 const BAD_EXTRA: Readonly<Record<BadExtra['why'], string>> = {
-  text: 'not JSON: Airflow 3 cannot use the connection',
-  json: 'JSON, but no object: Airflow 3 cannot use the connection',
-  deep: `nested deeper than ${DEEPEST} levels`,
+  text: 'not valid JSON, so Airflow 3 cannot use the connection',
+  json: 'valid JSON but not an object, so Airflow 3 cannot use the connection',
+  deep: `nested more than ${DEEPEST} levels deep`,
 }
 
 function badExtra(why: BadExtra['why']): Problem {
   return {
     severity: 'error',
     code: 'import-row-extra',
-    text: `its extra is ${BAD_EXTRA[why]}`,
-    hint: why === 'deep' ? 'make it flatter' : 'make it a JSON object in Airflow; NaN and Infinity are not JSON',
+    text: `the extra field is ${BAD_EXTRA[why]}`,
+    hint:
+      why === 'deep'
+        ? 'reduce the nesting in the extra field'
+        : 'change the extra field to a JSON object in Airflow (NaN and Infinity are not valid JSON)',
   }
 }
 
 const BAD_PORT: Problem = {
   severity: 'error',
   code: 'import-row-port',
-  text: 'its port is not a whole number',
-  hint: 'correct it in Airflow',
+  text: 'the port is not an integer',
+  hint: 'correct the port in Airflow',
 }
 
 const NO_ID: Problem = {
   severity: 'error',
   code: 'import-row-id',
-  text: 'it has no id, and nobody can ask for it',
+  text: 'the row has no id, so it cannot be looked up',
   hint: 'delete the row, or give it an id',
 }
 
 const NO_VALUE: Problem = {
   severity: 'warning',
   code: 'import-row-empty',
-  text: 'it has no value, so that Airflow says it does not exist',
-  hint: 'give it a value in Airflow, or delete it',
+  text: 'the variable has no value, so Airflow treats it as missing',
+  hint: 'set a value in Airflow, or delete the variable',
 }

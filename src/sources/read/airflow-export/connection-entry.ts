@@ -1,12 +1,12 @@
 /**
- * Reads one connection of an export.
+ * Reads one connection from an export.
  *
- *   json, yaml   Airflow 2.7 to 3.3: the eight fields, `null` where empty, `extra` as its own text. Nothing is lost
- *   env          a URI, or with `--serialization-format json` the same fields as JSON on the line
+ *   json, yaml   Airflow 2.7 to 3.3: all eight fields (`null` if empty), with `extra` as the original string. Lossless
+ *   env          a URI, or with `--serialization-format json` the same fields as one line of JSON
  *
- * People also write such files themselves, for `airflow connections import`. There an entry may be a URI (by itself, in
- * a list with one item, or under the key `uri`), `extra` may be an object and be called `extra_dejson`, and there may
- * be a `team_name`, which no export has.
+ * Users also write these files themselves, for `airflow connections import`. In such files an entry may be a URI (on
+ * its own, in a one-item list, or under the key `uri`), `extra` may be an object and may be called `extra_dejson`, and
+ * there may be a `team_name`, which exports never include.
  */
 import { CONNECTION_FIELDS, type JsonObject } from '../../../airflow/index.ts'
 import { findStandIn } from '../../../airflow/detect/index.ts'
@@ -21,7 +21,7 @@ import { readConnectionFields, readConnectionUri, type WrittenConnection } from 
 import { type Entries, type Entry, type ExportFormat, entryFinding, lossy } from './entry.ts'
 import { exportedUri, extraInUri } from './exported-uri.ts'
 
-/** Keys that Airflow prints beside a connection's fields, and that nobody stores. */
+/** Keys that Airflow prints along with a connection's fields. They are not imported. */
 const PRINTED: ReadonlySet<string> = new Set(['id', 'is_encrypted', 'is_extra_encrypted', 'get_uri'])
 const FIELDS: ReadonlySet<string> = new Set([...CONNECTION_FIELDS, 'uri'])
 const KNOWN: ReadonlySet<string> = new Set([...FIELDS, ...PRINTED, 'conn_id', 'extra_dejson', 'team_name'])
@@ -44,12 +44,12 @@ export function connectionEntry(entry: Entry, { format, plain }: Entries): Found
   return { kind: 'connection', id, data, description, team, origin, notes }
 }
 
-/** Whether a text could be meant for a connection. */
+/** Checks whether a string could be a connection, as either JSON or a URI. */
 export function isConnectionText(text: string): boolean {
   return text.trimStart().startsWith('{') || text.includes('://')
 }
 
-/** The item of a list with one item, which Airflow reads as the item itself. */
+/** Unwraps a one-item list, as Airflow does. Returns any other node unchanged. */
 function onlyItem(node: YamlNode): YamlNode {
   const [item, second] = node.kind === 'list' ? node.items : []
   return item === undefined || second !== undefined ? node : item.node
@@ -63,15 +63,18 @@ function read(id: string, node: YamlNode, plain: PlainReading, format: ExportFor
   if (!isConnectionText(node.text)) return NO_CONNECTION
   const text = sensitive(node.text.trim())
   if (text.reveal().startsWith('{')) return readJsonLine(id, text)
-  // Airflow exports URIs only as lines (`env`). In JSON and YAML people wrote them.
+  // Airflow only exports URIs in the `env` format, so a URI in JSON or YAML was written by a user.
   return format === 'env' ? readExportedUri(id, text) : readConnectionUri(id, text)
 }
 
-/** The finding has no id, because such a line may be a piece of another value. */
+/**
+ * The result for an entry that is not a connection. Its finding omits the id, because the line may be a fragment of
+ * another value.
+ */
 const NO_CONNECTION: WrittenConnection = {
   kind: 'refused',
-  text: 'it is neither the fields of a connection nor a URI',
-  hint: 'correct it, or remove it from the file',
+  text: 'the entry is not a connection: expected connection fields or a URI',
+  hint: 'correct the entry, or remove it from the file',
 }
 
 function refused(text: string, hint: string): WrittenConnection {
@@ -81,20 +84,23 @@ function refused(text: string, hint: string): WrittenConnection {
 function readJsonLine(id: string, text: Sensitive<string>): WrittenConnection {
   const node = readLocatedJson({ shown: '', text: text.reveal(), findings: [] })
   if (node?.kind !== 'map')
-    return refused('it begins like JSON, but is not valid JSON', 'export it again, or correct it here')
+    return refused(
+      'the connection starts with { but is not valid JSON',
+      'export the connection again, or correct the JSON',
+    )
   return readFields(id, node, jsonPlain)
 }
 
 function readFields(id: string, node: YamlMap, plain: PlainReading): WrittenConnection {
   const other = textAt(node, 'conn_id', plain)
   if (other !== undefined && other !== id && findStandIn(other) === undefined) {
-    return refused('its conn_id is not the id under which it is written', 'make the two the same')
+    return refused("the connection's conn_id differs from the key that it is listed under", 'use the same id for both')
   }
   const dejson = node.entries.get('extra_dejson')
   if (dejson !== undefined && node.entries.has('extra')) {
-    return refused('it has an extra and an extra_dejson', 'keep one of the two')
+    return refused('the connection has both extra and extra_dejson', 'remove either extra or extra_dejson')
   }
-  // Unknown keys are kept here, so that they are refused by name later.
+  // Keep unknown keys so that they are rejected by name later.
   const kept = [...node.entries].filter(([key]) => FIELDS.has(key) || !KNOWN.has(key))
   const entries = new Map<string, YamlItem>(dejson === undefined ? kept : [...kept, ['extra', dejson]])
   const written = readConnectionFields(id, sensitive(compactJson({ ...node, entries }, plain)))
@@ -102,7 +108,7 @@ function readFields(id: string, node: YamlMap, plain: PlainReading): WrittenConn
   return keepingNumbers(withPort(written, entries.get('port')?.node, plain), extraText(extra, plain))
 }
 
-/** Airflow keeps a port of 0 when it reads such a file, and drops it from other JSON. */
+/** Restores a port of 0. Airflow keeps it when importing an export file, but drops it from other JSON. */
 function withPort(written: WrittenConnection, port: YamlNode | undefined, plain: PlainReading): WrittenConnection {
   if (written.kind === 'refused' || port?.kind !== 'scalar' || !port.isPlain || plain(port.text) !== '0') return written
   return { ...written, data: written.data.map((fields) => ({ ...fields, port: 0 })) }
@@ -113,9 +119,9 @@ function extraText(node: YamlNode | undefined, plain: PlainReading): string | un
   return node.kind === 'scalar' && !node.isPlain ? node.text : compactJson(node, plain)
 }
 
-const OWN_TEXT = 'its extra stays a text: as an object its numbers would lose digits'
+const OWN_TEXT = 'the extra field is imported as a string, because parsing it would lose digits from its numbers'
 
-/** Keeps the text of an `extra` whose numbers would change: as an object `1.0` would come back as 1. */
+/** Keeps `extra` as a string if parsing it would change a number, such as `1.0` to `1`. */
 function keepingNumbers(written: WrittenConnection, extra: string | undefined): WrittenConnection {
   if (written.kind === 'refused' || extra === undefined) return written
   const own = readExtra(extra)
@@ -131,17 +137,18 @@ function readExportedUri(id: string, written: Sensitive<string>): WrittenConnect
   if (read.kind === 'refused') return read
   const notes: Note[] = [...read.notes, ...uriLosses(read.data)]
   if (isReadOtherwise) {
-    const text = 'its host is stored exactly as exported; Airflow itself would read it in lower case, or not at all'
+    const text =
+      'the host is imported exactly as exported, although Airflow would lowercase or drop it when reading this URI'
     notes.push({ kind: 'normalised', text })
   }
   return { ...read, notes }
 }
 
-/** Notes on what `get_uri` leaves out. It is the same in Airflow 2.7 to 3.3. */
+/** Returns a note listing the data that `get_uri` omits, which is the same in Airflow 2.7 to 3.3. */
 function uriLosses(data: Sensitive<JsonObject>): Note[] {
   const { port } = data.reveal()
-  const lost = ['description', 'capital letters in its type', ...(port === undefined ? ['a port of 0'] : [])]
-  return [lossy(`a URI does not hold: ${lost.join(', ')}; if Airflow had that, the export lost it`)]
+  const lost = ['description', 'capital letters in the connection type', ...(port === undefined ? ['a port of 0'] : [])]
+  return [lossy(`exporting as a URI drops the following, if present: ${lost.join(', ')}`)]
 }
 
 function textAt({ entries }: YamlMap, key: string, plain: PlainReading): string | undefined {

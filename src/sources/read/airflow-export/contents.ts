@@ -1,9 +1,8 @@
 /**
- * Decides whether a file holds connections or variables. The content decides where it can be only one of them, else the
- * user (`--what`), else the name of the file: `connections.json`, `prod-variables.yaml`.
+ * Decides whether a file contains connections or variables. The content decides if it is unambiguous, then `--what`,
+ * then the file name (`connections.json`, `prod-variables.yaml`).
  *
- * Invariant: nothing is read as connections that could as well be variables, or the other way round, unless the user or
- * the name has said which.
+ * Invariant: ambiguous content is never imported unless `--what` or the file name specifies its kind.
  */
 import { CONNECTION_FIELDS } from '../../../airflow/index.ts'
 import type { YamlNode } from '../located-tree.ts'
@@ -13,17 +12,20 @@ import type { Entries } from './entry.ts'
 export type ExportKind = 'connections' | 'variables'
 
 /**
- * How much an entry looks like a connection.
+ * How closely an entry resembles a connection.
  *
  *   certain    all eight fields, as in every export
- *   fields     some of them, among them the type, and no other keys
- *   uri        a text that could be a connection in a file that people wrote, by itself or under the key `uri`
- *   misspelt   its type has a key that Airflow refuses
- *   none       a variable, or nothing that Airflow reads
+ *   fields     some of the fields, including the type, and no other keys
+ *   uri        a string that could be a connection in a user-written file, on its own or under the key `uri`
+ *   misspelt   the key for the type is spelled in a way that Airflow rejects
+ *   none       a variable, or something that Airflow cannot read
  */
 type Likeness = 'certain' | 'fields' | 'uri' | 'misspelt' | 'none'
 
-/** Undefined where it is not clear. An empty export is what the user or its name says, or else connections. */
+/**
+ * Returns the kind of entries in a file, or undefined if it is ambiguous. For an empty export, uses `what`, then the
+ * file name, then defaults to connections.
+ */
 export function kindOf(
   { format, entries }: Entries,
   { shown, what }: { readonly shown: string; readonly what: ExportKind | undefined },
@@ -33,17 +35,18 @@ export function kindOf(
   const areOnly = (...some: readonly Likeness[]): boolean => [...seen].every((one) => some.includes(one))
   if (seen.size === 0) return what ?? named ?? 'connections'
   if (seen.has('certain') && areOnly('certain', 'fields')) return 'connections'
-  // The user says `what` for all files of a call. It does not make connections of a file that clearly has variables.
+  // `--what` applies to all files on the command line, so ignore `--what connections` for a file that clearly contains
+  // variables.
   const areValues = format !== 'env' && seen.has('none') && areOnly('none', 'uri')
   if (what === 'variables' || (what === 'connections' && !areValues)) return what
   if (named !== undefined) return named
-  // No version of Airflow exports variables as lines.
+  // No version of Airflow exports variables in the `env` format.
   if (format === 'env') return areOnly('none') ? undefined : 'connections'
   if (areValues) return 'variables'
   return areOnly('certain', 'fields', 'uri') && !areOnly('uri') ? 'connections' : undefined
 }
 
-/** The kind that the file's name says. Undefined where it names both or neither. */
+/** Returns the kind that the file name suggests, or undefined if it suggests both or neither. */
 function kindNamed(shown: string): ExportKind | undefined {
   const words =
     /[^/\\]*$/

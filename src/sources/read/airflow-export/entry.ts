@@ -1,5 +1,6 @@
 /**
- * The entries of an export in one form for all its formats: an id and its value. The value of an `env` line is a text.
+ * The format-independent representation of an export's entries: an id and a value. In the `env` format, every value is
+ * a string.
  */
 import type { PlainReading } from '../json-text.ts'
 import type { YamlNode } from '../located-tree.ts'
@@ -13,10 +14,10 @@ export interface Entry {
   readonly origin: Origin
 }
 
-/** What a file holds, read but not yet understood. */
+/** The entries of a file, parsed but not yet interpreted as connections or variables. */
 export interface Entries {
   readonly format: ExportFormat
-  /** What a scalar without quotes means in this format. */
+  /** Interprets an unquoted scalar according to the file's format. */
   readonly plain: PlainReading
   readonly entries: readonly Entry[]
 }

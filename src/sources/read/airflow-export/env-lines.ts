@@ -1,9 +1,9 @@
 /**
- * Reads an export in `.env` format: lines of `id=value`, without quotes, prefixes or continuation; `#` begins a
- * comment. It is a format of Airflow's own, not that of `.env` files for shells and Docker.
+ * Reads an export in Airflow's `.env` format: `id=value` lines with no quotes, prefixes or continuation lines, and `#`
+ * for comments. This differs from the `.env` format that shells and Docker use.
  *
- * Invariant: each id comes out once, with the last of its values. Every other line is a finding with its number, which
- * never quotes the line: it may be a piece of a value that somebody broke into several lines.
+ * Invariant: each id is returned once, with its last value. Every invalid line becomes a finding with its line number.
+ * Findings never quote the line, because it may be a fragment of a value that was split across lines.
  */
 import type { Finding, Origin } from '../found.ts'
 import type { DecodedText, TextFile } from '../text-files.ts'
@@ -18,29 +18,30 @@ export function readEnvLines(
   for (const [index, written] of text.split(/\r\n|[\r\n]/).entries()) {
     const line = index + 1
     const where = `${shown}:${line}`
-    const problem = (id: string | undefined, said: string, hint: string): void => {
-      findings.push({ severity: 'error', code: 'import-bad-line', where, id, text: said, hint })
+    const problem = (id: string | undefined, message: string, hint: string): void => {
+      findings.push({ severity: 'error', code: 'import-bad-line', where, id, text: message, hint })
     }
-    if (badLines.includes(line)) problem(undefined, 'this line is not UTF-8 and is skipped', 'save the file as UTF-8')
+    if (badLines.includes(line))
+      problem(undefined, 'skipped this line because it is not valid UTF-8', 'save the file as UTF-8')
     if (written.trim() === '' || /^\s*#/.test(written)) continue
     const equals = written.indexOf('=')
     const id = written.slice(0, Math.max(equals, 0)).trim()
     const value = written.slice(equals + 1)
     if (id === '' || value.trim() === '') {
-      const said = equals === -1 ? 'this line has no equals sign' : `this line has no ${id === '' ? 'id' : 'value'}`
-      problem(undefined, said, 'a line is id=value, without quotes')
+      const message = equals === -1 ? 'this line has no equals sign' : `this line has no ${id === '' ? 'id' : 'value'}`
+      problem(undefined, message, 'write each line as id=value, without quotes')
       continue
     }
     if (value.includes('\0')) {
-      problem(undefined, 'this line holds a NUL byte', 'remove the byte')
+      problem(undefined, 'this line contains a NUL byte', 'remove the NUL byte')
       continue
     }
     const first = entries.get(id)
     if (first !== undefined) {
       problem(
         id,
-        `it is also in line ${first.line}; this one is used`,
-        'Airflow refuses the file: remove one of the two',
+        `this id is also defined on line ${first.line}, and the later definition is used`,
+        'remove one of the definitions: Airflow rejects files with duplicate ids',
       )
     }
     const origin: Origin = { source: 'airflow-export', where, place: { kind: 'file', file: path } }

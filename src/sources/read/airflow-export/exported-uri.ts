@@ -1,13 +1,13 @@
 /**
- * Rewrites a URI that Airflow's `get_uri` exported, so that reading it gives the host that Airflow had.
+ * Rewrites a URI exported by Airflow's `get_uri` so that parsing it yields the original host.
  *
- * `get_uri` percent-encodes login, password, host and schema in full. It leaves a protocol inside the host as it is;
- * from Airflow 3.1 on it drops one that is the same as the type. Airflow's own readers lose two things: they put the
- * host into lower case, and they read `http://http://example.com`, which Airflow up to 3.0 writes for a host
- * `http://example.com` of the type http, as a connection without host. The file has both, the capitals and the
- * protocol, so both are kept.
+ * `get_uri` fully percent-encodes the login, password, host and schema. It leaves a protocol in the host unencoded, and
+ * since Airflow 3.1 drops the protocol if it equals the connection type. Airflow's own parsers lose information in two
+ * ways. They lowercase the host, and they parse `http://http://example.com` as having no host, although Airflow up to
+ * 3.0 writes that URI for an http connection with the host `http://example.com`. The file still contains both the
+ * capitalization and the protocol, so both are preserved.
  *
- * A URI of any other form was not written by `get_uri`, and is read as Airflow reads it.
+ * A URI in any other form was not written by `get_uri`, and is parsed the way Airflow parses it.
  */
 import { AirflowFormatError, parseConnectionUri } from '../../../airflow/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -20,7 +20,7 @@ const EXPORTED = new RegExp(
 
 export interface ExportedUri {
   readonly uri: Sensitive<string>
-  /** Whether Airflow itself reads another host, or none. */
+  /** Whether Airflow would parse a different host, or no host, from the original URI. */
   readonly isReadOtherwise: boolean
 }
 
@@ -37,7 +37,7 @@ function withPlainHost(uri: string): string {
   return `${type}://${login}${keepCase(whole)}${port}${schema}${query}`
 }
 
-/** Encodes the first capital letter, because readers put a host into lower case only up to its first `%`. */
+/** Percent-encodes the first capital letter, because URI parsers only lowercase a host up to its first `%`. */
 function keepCase(host: string): string {
   const upper = host.search(/[A-Z%]/)
   if (upper === -1 || host.charAt(upper) === '%') return host
@@ -53,7 +53,10 @@ function hostIn(id: string, uri: Sensitive<string>): string | undefined {
   }
 }
 
-/** The text in `__extra__`, the last of several; undefined for a plain query, of which every value is text. */
+/**
+ * Returns the value of the last `__extra__` query parameter. Returns undefined for a regular query, whose values are
+ * all strings.
+ */
 export function extraInUri(uri: string): string | undefined {
   const query = /\?([^#]*)/.exec(uri)?.[1]
   return query === undefined ? undefined : new URLSearchParams(query).getAll('__extra__').at(-1)

@@ -1,7 +1,8 @@
 /**
- * Decides which of the three formats an export has. What begins like JSON is JSON under any name, because `airflow
- * variables export` always writes JSON. Otherwise the endings `.yaml`, `.yml` and `.env` decide. Under any other name
- * the first line does, because `--file-format` writes every format under every name.
+ * Detects whether an export is in JSON, YAML or `env` format. Content that starts like JSON is treated as JSON
+ * regardless of the file name, because `airflow variables export` always writes JSON. Otherwise the extensions `.yaml`,
+ * `.yml` and `.env` decide. For any other name the first line decides, because `--file-format` can write any format
+ * under any name.
  */
 import type { ExportFormat } from './entry.ts'
 

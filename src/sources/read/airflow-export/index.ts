@@ -1,11 +1,12 @@
 /**
- * `plenum import airflow-export`: reads files of `airflow connections export` and `airflow variables export`, of
- * Airflow 2.7 to 2.11 and 3, in every format that they have, and what people write for `airflow connections import`.
- * `format.ts` finds the format of a file, `contents.ts` whether it holds connections or variables.
+ * The source for `plenum import airflow-export`. Reads the output of `airflow connections export` and `airflow
+ * variables export` from Airflow 2.7 to 2.11 and 3, in every format, as well as files that users write for `airflow
+ * connections import`. `format.ts` detects a file's format, and `contents.ts` detects whether it contains connections
+ * or variables.
  *
- * Invariant: each entry of a file is an object or a finding. Where the format may have lost something, the object has a
- * `lossy` note. An export holds its secrets in clear; it is never edited, so the place of each object is the whole
- * file.
+ * Invariant: every entry in a file is either returned or reported as a finding. If the export format may have lost
+ * data, the entry gets a `lossy` note. Exports contain plaintext secrets but are never edited, so each entry's location
+ * is the whole file.
  */
 import type { Finding, FoundEntry, Problem, Reading } from '../found.ts'
 import { type FileContent, readEach, type TextFile } from '../text-files.ts'
@@ -17,7 +18,7 @@ import { type VariableFile, variableEntry, variableFile } from './variable-entry
 import { plural } from '../../../base/text/plural.ts'
 
 export interface AirflowExportOptions {
-  /** What the files hold, where they do not show it themselves. */
+  /** The kind of entries in the files, used when their content is ambiguous. */
   readonly what?: ExportKind | undefined
 }
 
@@ -49,14 +50,19 @@ function readEntry(entry: Entry, kind: ExportKind, file: Entries, variables: Var
 function factsOf({ shown }: TextFile, all: Entries, kind: ExportKind, { wrapped }: VariableFile): string[] {
   const facts = [`${shown}: ${plural(all.entries.length, kind.replace(/s$/, ''))} as ${SPELLED[all.format]}`]
   if (kind === 'variables' && wrapped > 0) {
-    facts.push(`${shown}: ${wrapped} with value and description, which Airflow 2 would store as one value`)
+    facts.push(`${shown}: ${wrapped} with a description (Airflow 2 would import it as part of the value)`)
   }
   return facts
 }
 
-const SPELLED: Readonly<Record<ExportFormat, string>> = { json: 'JSON', yaml: 'YAML', env: 'lines' }
+const SPELLED: Readonly<Record<ExportFormat, string>> = { json: 'JSON', yaml: 'YAML', env: 'id=value lines' }
 
-const NO_ID: Problem = { severity: 'error', code: 'import-id', text: 'its id is empty', hint: 'give it one' }
+const NO_ID: Problem = {
+  severity: 'error',
+  code: 'import-id',
+  text: 'the entry has an empty id',
+  hint: 'give the entry an id',
+}
 
 function unclear({ shown }: TextFile): Finding {
   return {
@@ -64,7 +70,7 @@ function unclear({ shown }: TextFile): Finding {
     code: 'import-export-unclear',
     where: shown,
     id: undefined,
-    text: 'it does not show whether these are connections or variables; nothing of it was read',
-    hint: 'say which with --what connections or --what variables',
+    text: 'skipped the file: cannot determine whether it contains connections or variables',
+    hint: 'pass --what connections or --what variables',
   }
 }

@@ -1,11 +1,11 @@
 /**
- * Writes JSON as Python's `json.dumps(value, indent=2)` does, because `airflow variables import` stores a value that is
- * no text in this form. Numbers keep the digits that they are written with.
+ * Formats JSON like Python's `json.dumps(value, indent=2)`, which is how `airflow variables import` stores non-string
+ * values. Numbers keep their original digits.
  */
 import type { PlainReading } from '../json-text.ts'
 import type { YamlNode } from '../located-tree.ts'
 
-/** `margin`: a line break, and the blanks that the surrounding lines begin with. */
+/** Formats a node as JSON. `margin` is a line break followed by the current indentation. */
 export function pythonJson(node: YamlNode, plain: PlainReading, margin: string = '\n'): string {
   const inner = `${margin}  `
   switch (node.kind) {
@@ -24,7 +24,7 @@ export function pythonJson(node: YamlNode, plain: PlainReading, margin: string =
   }
 }
 
-/** Escapes whatever is not ASCII, as Python does. Python does not escape DEL. */
+/** Quotes a string and escapes non-ASCII characters, as Python does. Python does not escape DEL. */
 function ascii(text: string): string {
   return JSON.stringify(text).replaceAll(
     /[\u0080-\uffff]/g,

@@ -1,12 +1,11 @@
 /**
- * Tells what an unquoted YAML scalar means to PyYAML's safe loader (YAML 1.1 with corrections), because Airflow writes
- * and reads its YAML exports with PyYAML. An export puts a text such as `yes` in quotes, but somebody may have edited
- * the file.
+ * Interprets unquoted YAML scalars like PyYAML's safe loader (YAML 1.1 with corrections), because Airflow reads and
+ * writes YAML exports with PyYAML. Exports quote strings such as `yes`, but a user may have edited the file.
  *
  *   yes, no, on, off    true, false        012       octal, 10      1:30    base 60, 90
- *   1_000               1000               0o12      text           1e3     text: PyYAML wants 1.0e+3
+ *   1_000               1000               0o12      string         1e3     string: PyYAML requires 1.0e+3
  *
- * One difference: dates stay text. PyYAML turns them into objects, which Airflow cannot store.
+ * The only difference is that dates stay strings. PyYAML converts them to objects, which Airflow cannot store.
  */
 
 const BOOLEAN = /^(?:(?<yes>yes|Yes|YES|true|True|TRUE|on|On|ON)|(?:no|No|NO|false|False|FALSE|off|Off|OFF))$/
@@ -18,8 +17,8 @@ const FLOAT =
 const INFINITE = /^(?<sign>[-+]?)\.(?:inf|Inf|INF)$/
 
 /**
- * The scalar as JSON text that keeps every digit, with `NaN` and `Infinity` as Python's `json` writes them; undefined
- * for text.
+ * Converts an unquoted scalar to JSON source, keeping every digit and writing `NaN` and `Infinity` as Python's `json`
+ * does. Returns undefined if the scalar is a string.
  */
 export function pythonPlain(text: string): string | undefined {
   if (NOTHING.test(text)) return 'null'
@@ -43,7 +42,10 @@ function integer(text: string): string | undefined {
   return sign === '-' && value !== 0n ? `-${value}` : `${value}`
 }
 
-/** Underscores alone are no number: PyYAML fails over `0x_`. `0_` is 0. */
+/**
+ * Parses digits in the base given by `prefix`. Underscores alone are not a number (PyYAML fails on `0x_`), except that
+ * `0_` is 0.
+ */
 function whole(digits: string | undefined, prefix: string): bigint | undefined {
   const plain = digits === undefined ? undefined : without(digits)
   if (plain === undefined || (plain === '' && prefix !== '0o')) return undefined
@@ -66,7 +68,10 @@ function float(text: string): string | undefined {
   return jsonFloat(`${sign}${Number.isInteger(value) ? `${value}.0` : value}`)
 }
 
-/** JSON wants a digit on both sides of the point, no plus, and no zeros before. */
+/**
+ * Converts a float to valid JSON, which requires a digit on both sides of the point and forbids a plus sign and leading
+ * zeros.
+ */
 function jsonFloat(text: string): string {
   return text
     .replace(/^\+/, '')

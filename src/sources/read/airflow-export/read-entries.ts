@@ -13,7 +13,7 @@ import { readEnvLines } from './env-lines.ts'
 import { formatOf } from './format.ts'
 import { pythonPlain } from './python-plain.ts'
 
-/** Undefined, with findings, where the file is no export. */
+/** Parses a file into entries. If the file is not an export, adds findings and returns undefined. */
 export function readEntries(file: TextFile, findings: Finding[]): Entries | undefined {
   const { shown, path } = file
   const decoded = decodeText(file)
@@ -27,7 +27,7 @@ export function readEntries(file: TextFile, findings: Finding[]): Entries | unde
   const tree = treeOf(shown, text, format, findings)
   if (tree === undefined) return undefined
   if (tree.node.kind !== 'map') {
-    findings.push(shapeless(shown, 'it is no export: there are no ids with something under them'))
+    findings.push(shapeless(shown, 'the file is not an Airflow export: expected a mapping from ids to values'))
     return undefined
   }
   const entries = [...tree.node.entries].map(([id, { node, span }]): Entry => {
@@ -41,8 +41,8 @@ function envEntries(file: TextFile, decoded: DecodedText, findings: Finding[]): 
   const own: Finding[] = []
   const entries = readEnvLines(file, decoded, own)
   if (entries.some(({ id }) => /^(?:export\s+)?AIRFLOW_(?:_|CONN_|VAR_)/.test(id))) {
-    const said = 'it is no export: its lines are environment variables'
-    findings.push(shapeless(file.shown, said, 'import it with env-file'))
+    const message = 'the file is not an Airflow export: it contains environment variables'
+    findings.push(shapeless(file.shown, message, 'use `plenum import env-file` instead'))
     return undefined
   }
   findings.push(...own)
@@ -54,7 +54,10 @@ interface Tree {
   readonly node: YamlNode
 }
 
-/** Parses the file. Text that begins like JSON may still be YAML, if the file has the name of one. */
+/**
+ * Parses the file. Content that starts like JSON but is not valid JSON is parsed as YAML if the file has a YAML
+ * extension.
+ */
 function treeOf(shown: string, text: string, format: 'json' | 'yaml', findings: Finding[]): Tree | undefined {
   if (format === 'json') {
     const own: Finding[] = []
@@ -70,13 +73,14 @@ function treeOf(shown: string, text: string, format: 'json' | 'yaml', findings: 
   const [node] = documents
   if (node !== undefined && documents.length === 1) return { format: 'yaml', node: explicit(node) }
   if (documents.length > 1 || own.length === 0) {
-    const said = node === undefined ? 'there is nothing in it' : `it holds ${documents.length} documents, not one`
-    findings.push(shapeless(shown, said))
+    const message =
+      node === undefined ? 'the file is empty' : `the file contains ${documents.length} YAML documents: expected one`
+    findings.push(shapeless(shown, message))
   }
   return undefined
 }
 
-/** What is marked as text (`!!str 012`) is text, without quotes too. */
+/** Marks scalars tagged as strings (`!!str 012`) as quoted, so that they are not interpreted as another type. */
 function explicit(node: YamlNode): YamlNode {
   switch (node.kind) {
     case 'scalar':
@@ -90,13 +94,13 @@ function explicit(node: YamlNode): YamlNode {
   }
 }
 
-const SHAPE = 'give a file that airflow connections export or airflow variables export wrote'
+const SHAPE = 'pass a file created by `airflow connections export` or `airflow variables export`'
 
 function shapeless(shown: string, text: string, hint: string = SHAPE): Finding {
   return { severity: 'error', code: 'import-export-shape', where: shown, id: undefined, text, hint }
 }
 
 function notText(where: string): Finding {
-  const text = 'this line is not UTF-8, and nothing of the file was read'
-  return { severity: 'error', code: 'import-not-text', where, id: undefined, text, hint: 'save it as UTF-8' }
+  const text = 'skipped the file because this line is not valid UTF-8'
+  return { severity: 'error', code: 'import-not-text', where, id: undefined, text, hint: 'save the file as UTF-8' }
 }

@@ -1,12 +1,12 @@
 /**
- * Reads one variable of an export. `airflow variables export` writes JSON whatever the file is called. A value that is
- * JSON itself is written as parsed JSON, any other as text. What else the file holds depends on the version of Airflow:
+ * Reads one variable from an export. `airflow variables export` writes JSON regardless of the file name. A value that
+ * is valid JSON is written as parsed JSON, and any other value as a string. The details depend on the Airflow version:
  *
- *   2.7 to 2.11    the value alone, without description; the JSON text "a", with its quotes, becomes the text a
- *   3.0 to 3.3.1   {"value", "description"} where there is a description; quotes are lost as before
- *   3.3.2          the same, also for objects that have a key `value` themselves; a text keeps its quotes
+ *   2.7 to 2.11    only the value, without a description; the JSON string "a" loses its quotes and becomes a
+ *   3.0 to 3.3.1   {"value", "description"} if there is a description; quotes are still lost
+ *   3.3.2          the same, and objects with their own `value` key are wrapped too; quotes are preserved
  *
- * YAML and `.env` files are what people write: Airflow 3.3 imports them, and no version exports them.
+ * YAML and `.env` files are written by users: Airflow 3.3 imports them, but no version exports them.
  *
  * Plenum stores what `airflow variables import` would store, except that numbers keep their digits.
  */
@@ -18,12 +18,15 @@ import type { YamlNode } from '../located-tree.ts'
 import { type Entries, type Entry, entryFinding, lossy } from './entry.ts'
 import { pythonJson } from './python-json.ts'
 
-/** What the file as a whole says about the Airflow that wrote it. */
+/** Properties of the whole file that indicate which Airflow version wrote it. */
 export interface VariableFile {
   readonly plain: PlainReading
-  /** Whether Airflow wrote the file. People write `.env` lines and YAML, so nothing was lost there. */
+  /** Whether Airflow wrote the file. `.env` and YAML files are written by users, so no data was lost in an export. */
   readonly isExport: boolean
-  /** How many entries have value and description. A value that is an object of just these two keys looks the same. */
+  /**
+   * The number of entries in the form `{"value", "description"}`. A value that is an object with exactly these two keys
+   * is counted too.
+   */
   readonly wrapped: number
   readonly keepsQuotes: boolean
 }
@@ -65,13 +68,13 @@ export function variableEntry(entry: Entry, file: VariableFile): FoundEntry | Fi
 const NULL: Problem = {
   severity: 'warning',
   code: 'import-export-null',
-  text: 'it is null: Airflow could not decrypt it when it exported, or its text is null; it is not imported',
-  hint: 'look at it in Airflow, and set it by hand',
+  text: 'skipped the variable because its exported value is null: either Airflow could not decrypt it, or its value is the string "null"',
+  hint: 'check the variable in Airflow, and set it in Vault manually',
 }
 
 type ValueText = { readonly kind: 'json' } | { readonly kind: 'text'; readonly text: string }
 
-/** Undefined for null. */
+/** Classifies a value as JSON or a plain string. Returns undefined for null. */
 function textOf(node: YamlNode, plain: PlainReading): ValueText | undefined {
   if (node.kind !== 'scalar') return { kind: 'json' }
   const json = node.isPlain ? plain(node.text) : undefined
@@ -84,7 +87,7 @@ interface Wrapping {
   readonly description: string | undefined
 }
 
-/** Value and description, if the entry has exactly these two keys, as Airflow 3 writes them. */
+/** Returns the value and description if the entry has exactly these two keys, as in an Airflow 3 export. */
 function wrapping(node: YamlNode, plain: PlainReading): Wrapping | undefined {
   if (node.kind !== 'map' || node.entries.size !== 2) return undefined
   const value = node.entries.get('value')?.node
@@ -98,7 +101,7 @@ function wrapping(node: YamlNode, plain: PlainReading): Wrapping | undefined {
 function formNotes(node: YamlNode, wrapper: Wrapping | undefined): Note[] {
   if (wrapper !== undefined || node.kind !== 'map' || !node.entries.has('value')) return []
   const text =
-    'it is an object with a key "value", imported as a whole; Airflow 3 would import only what is under "value"'
+    'the variable is an object with a "value" key: Plenum imports the whole object, but Airflow 3 would import only the content of "value"'
   return [{ kind: 'dialect', text }]
 }
 
@@ -107,21 +110,24 @@ function losses(kind: ValueText['kind'], isWrapped: boolean, file: VariableFile)
   if (kind === 'json') {
     notes.push(
       lossy(
-        'it is JSON, and the export keeps its meaning alone: blanks, the spelling of numbers and texts, keys that are written twice are lost; it is stored as Airflow would import it',
+        'the export reformatted this JSON value, so its original whitespace, number and string formatting and duplicate keys are lost (stored as Airflow would import it)',
       ),
     )
   } else if (!file.keepsQuotes) {
     notes.push(
       lossy(
-        'Airflow before 3.3.2 exports a text and the same text as JSON, in quotes, alike; it is imported without quotes',
+        'if the original value was a quoted JSON string, its quotes are lost: Airflow before 3.3.2 removes them on export',
       ),
     )
   }
-  if (!isWrapped && file.wrapped === 0) notes.push(lossy('Airflow 2 exports no descriptions'))
+  if (!isWrapped && file.wrapped === 0) notes.push(lossy('Airflow 2 does not export descriptions'))
   return notes
 }
 
-/** Whether a text is a JSON string with its quotes. Before 3.3.2 Airflow wrote these only for what was quoted twice. */
+/**
+ * Checks whether a string value is itself a quoted JSON string. Before 3.3.2, Airflow only exported such values if the
+ * original was quoted twice.
+ */
 function isQuotedText(node: YamlNode): boolean {
   if (node.kind !== 'scalar' || node.isPlain) return false
   return /^\s*"(?:[^"\\\n]|\\.)*"\s*$/.test(node.text)

@@ -1,10 +1,10 @@
 /**
- * Reads one entry of `connections` in `airflow_settings.yaml`, as `astro dev start` creates it with `airflow
- * connections add`: from its fields, or from its URI where no field but the extra is filled. An extra beside a URI
- * replaces the URI's.
+ * Reads one entry of `connections` in `airflow_settings.yaml`, the way `astro dev start` passes it to `airflow
+ * connections add`. The connection is built from its fields, or from its URI if no field other than the extra is set.
+ * An extra specified together with a URI replaces the URI's extra.
  *
- * An extra that is a mapping is imported in full. The CLI passes on less of it, depending on its version: only the
- * texts, with keys in lower case, or nothing.
+ * An extra written as a mapping is imported in full. Depending on its version, the Astro CLI passes on only the string
+ * values (with lowercased keys) or nothing at all.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { findStandIn } from '../../../airflow/detect/index.ts'
@@ -22,9 +22,7 @@ import {
 } from '../written-connection.ts'
 import { type Entry, fieldOf, fieldText, isFilled, originOf, problem } from './entry.ts'
 
-/**
- * The CLI's names of the fields, in the order of its template, with the names that Airflow's JSON form has for them.
- */
+/** Maps the Astro CLI's field names, in the order of its template, to the names in Airflow's JSON format. */
 const FIELDS = {
   conn_type: 'conn_type',
   conn_host: 'host',
@@ -38,7 +36,10 @@ type FieldName = keyof typeof FIELDS
 
 const KNOWN: ReadonlySet<string> = new Set([...Object.keys(FIELDS), 'conn_id', 'conn_uri', 'conn_extra'])
 
-/** Names that `airflow connections list` prints and the Astro CLI ignores, with the names that it reads instead. */
+/**
+ * Maps field names that `airflow connections list` prints, and that the Astro CLI ignores, to the names that the CLI
+ * expects.
+ */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   id: 'conn_id',
   connection_id: 'conn_id',
@@ -63,7 +64,8 @@ export function readConnection(entry: Entry, findings: Finding[]): FoundEntry | 
   const fields = new Map<FieldName, ScalarText>()
   for (const name of Object.keys(FIELDS) as FieldName[]) {
     const field = fieldText(entry, name)
-    if (field === undefined) return refuse(`its ${name} is a list or a mapping`, 'write a text')
+    if (field === undefined)
+      return refuse(`${name} must be a string, not a list or mapping`, 'write the value as a string')
     const standIn = findStandIn(field.text)
     if (standIn !== undefined) {
       findings.push(notAValueFinding(standIn, id?.text, originOf(entry).where))
@@ -75,28 +77,29 @@ export function readConnection(entry: Entry, findings: Finding[]): FoundEntry | 
   if (unknown.length > 0) findings.push(unknownFinding(entry, id?.text, unknown))
   const uri = fieldText(entry, 'conn_uri')
   if (id === undefined || uri === undefined)
-    return refuse(`its ${id === undefined ? 'conn_id' : 'conn_uri'} is no text`, 'write a text')
-  // This is the empty entry of the template, which has only an example in its conn_extra.
+    return refuse(`${id === undefined ? 'conn_id' : 'conn_uri'} must be a string`, 'write the value as a string')
+  // Skip the template's empty entry, which only has an example in conn_extra.
   if (id.text === '' && uri.text === '' && fields.size === 0) return undefined
-  if (id.text === '') return refuse('it has no conn_id; the Astro CLI skips it', 'give it an id, or remove it')
+  if (id.text === '')
+    return refuse('the connection has no conn_id, so the Astro CLI skips it', 'add a conn_id, or remove the connection')
   const port = portOf(fields.get('conn_port')?.text)
-  if (port === undefined) return refuse('its conn_port is no whole number', 'write the number, or leave it out')
+  if (port === undefined) return refuse('conn_port must be an integer', 'set conn_port to a port number, or remove it')
   const hasType = fields.has('conn_type')
   if (!hasType && uri.text === '') {
-    return refuse('it has neither conn_type nor conn_uri; the Astro CLI skips it', 'give it a conn_type')
+    return refuse('the connection has neither conn_type nor conn_uri, so the Astro CLI skips it', 'add a conn_type')
   }
-  // The CLI takes a port of 0 for no port.
+  // The Astro CLI treats port 0 as no port.
   const filled = [...fields.keys()].filter((name) => name !== 'conn_port' || port !== 0)
   if (!hasType && filled.length > 0) {
-    const text = `its conn_uri is passed over because ${filled.join(', ')} is filled, and it has no conn_type`
-    return refuse(text, 'write either all in conn_uri, or a conn_type and no conn_uri')
+    const text = `the connection has no conn_type, and its conn_uri is ignored because other fields are set (${filled.join(', ')})`
+    return refuse(text, 'put the whole connection in conn_uri, or add a conn_type and remove conn_uri')
   }
   const extra = extraOf(entry)
   const written = hasType ? fromFields(id.text, fields, port, extra) : fromUri(id.text, uri.text, extra)
   if (written.kind === 'refused') return refuse(written.text, written.hint, written.code)
   const notes = [...id.notes, ...(hasType ? [...fields.values()] : [uri]).flatMap((field) => field.notes)]
   if (hasType && uri.text !== '')
-    notes.push({ kind: 'dialect', text: 'its conn_uri is passed over, because other fields are filled' })
+    notes.push({ kind: 'dialect', text: 'conn_uri is ignored because other fields are set' })
   return {
     kind: 'connection',
     id: id.text,
@@ -108,7 +111,7 @@ export function readConnection(entry: Entry, findings: Finding[]): FoundEntry | 
   }
 }
 
-/** The port; 0 where there is none, as in the CLI; undefined where it is not a number. */
+/** Parses a port. Like the Astro CLI, returns 0 if it is missing. Returns undefined if it is not a number. */
 function portOf(text = '0'): number | undefined {
   const scalar = goScalar({ kind: 'scalar', text, isPlain: true, tag: undefined }, 'v3')
   if (scalar.kind !== 'number' || !scalar.isExact) return undefined
@@ -117,7 +120,7 @@ function portOf(text = '0'): number | undefined {
 }
 
 interface Extra {
-  /** JSON: an object, or a text that should hold one. */
+  /** The extra as JSON source: either an object, or a string that should contain one. */
   readonly json: string | undefined
   readonly notes: readonly Note[]
 }
@@ -130,7 +133,7 @@ function extraOf(entry: Entry): Extra {
     return { json: JSON.stringify(text), notes }
   }
   const text =
-    'its conn_extra is a mapping, of which the Astro CLI uses only a part, depending on its version; imported in full'
+    'conn_extra is a mapping: Plenum imports all of it, but the Astro CLI may use only part of it, depending on its version'
   return { json: compactJson(node, yamlPlain), notes: [{ kind: 'dialect', text }] }
 }
 
@@ -171,18 +174,17 @@ function unknownKeys({ fields }: Entry): string[] {
 }
 
 function unknownFinding(entry: Entry, id: string | undefined, keys: readonly string[]): Finding {
-  // Only known keys are named: any other may be a piece of a value that lacks its quotes.
+  // Only name recognized keys in the message, because any other key may be a fragment of an unquoted value.
   const known = keys.filter((key) => OTHER_NAMES[key] !== undefined)
   const names = known.map((key) => JSON.stringify(key))
   const others = keys.length - known.length
-  if (others > 0) names.push(others === 1 ? 'a key' : `${others} keys`)
+  if (others > 0) names.push(others === 1 ? 'an unknown key' : `${others} unknown keys`)
   const right = known.map((key) => OTHER_NAMES[key])
   return problem(entry, {
     severity: 'warning',
     code: 'import-settings-shape',
     id: id === '' ? undefined : id,
-    text: `the Astro CLI passes over ${names.join(', ')} of it`,
-    hint:
-      right.length === 0 ? 'remove it, or put it into conn_extra' : `the names that it reads are ${right.join(', ')}`,
+    text: `the Astro CLI ignores ${names.join(', ')} in this connection`,
+    hint: right.length === 0 ? 'remove unknown keys, or move them into conn_extra' : `use ${right.join(', ')} instead`,
   })
 }

@@ -1,8 +1,8 @@
 /**
- * One entry of a list in `airflow_settings.yaml`, and its fields as the text that the Astro CLI passes on. The CLI is
- * written in Go, which interprets unquoted scalars: `true` becomes 1, and 1.50 becomes 1.5.
+ * Reads the fields of a list entry in `airflow_settings.yaml` as the strings that the Astro CLI passes to Airflow. The
+ * CLI is written in Go and converts unquoted scalars: `true` becomes 1, and 1.50 becomes 1.5.
  *
- * As in the CLI, keys may be in upper or lower case. Invariant: notes and findings never quote the value of a field.
+ * As in the CLI, keys are case-insensitive. Invariant: notes and findings never quote a field's value.
  */
 import type { Finding, Note, Origin } from '../found.ts'
 import { goScalar, type ScalarText } from '../go-scalar.ts'
@@ -19,8 +19,8 @@ export function originOf(entry: Entry): Origin {
   return { source: 'airflow-settings', where: placedAt(entry), place: { kind: 'file', file: entry.file.path } }
 }
 
-export function problem(entry: Entry, { severity = 'error', ...said }: EntryProblem): Finding {
-  return { severity, where: placedAt(entry), ...said }
+export function problem(entry: Entry, { severity = 'error', ...details }: EntryProblem): Finding {
+  return { severity, where: placedAt(entry), ...details }
 }
 
 export function fieldOf({ entries }: YamlMap, name: string): YamlItem | undefined {
@@ -30,7 +30,7 @@ export function fieldOf({ entries }: YamlMap, name: string): YamlItem | undefine
   return key === undefined ? undefined : entries.get(key)
 }
 
-/** Whether somebody wrote something there: the template's entries hold nothing but keys. */
+/** Checks whether a node contains any value. The template's placeholder entries only have keys. */
 export function isFilled(node: YamlNode): boolean {
   switch (node.kind) {
     case 'scalar':
@@ -42,7 +42,10 @@ export function isFilled(node: YamlNode): boolean {
   }
 }
 
-/** The text is empty where the field is absent or has nothing. Undefined where it holds a list or a mapping. */
+/**
+ * Returns a field's string value, which is empty if the field is missing or null. Returns undefined if the field is a
+ * list or mapping.
+ */
 export function fieldText({ fields }: Entry, name: string): ScalarText | undefined {
   const node = fieldOf(fields, name)?.node
   if (node === undefined) return { text: '', notes: [] }
@@ -56,7 +59,7 @@ function scalarText(node: YamlScalar, name: string): ScalarText {
     case 'nothing':
       return { text: '', notes: [] }
     case 'boolean': {
-      const text = `${name} is a boolean without quotes, of which the Astro CLI makes 1 or 0`
+      const text = `${name} is an unquoted boolean, which the Astro CLI converts to 1 or 0`
       return { text: scalar.value ? '1' : '0', notes: [{ kind: 'normalised', text }] }
     }
     case 'number':
@@ -64,7 +67,7 @@ function scalarText(node: YamlScalar, name: string): ScalarText {
         ? { text: scalar.text, notes: sameNumber(written, scalar.text, name) }
         : inexact(written, name)
     case 'time': {
-      const text = `${name} is a date without quotes, for which the Astro CLI refuses the file; imported as it is written`
+      const text = `${name} is an unquoted date, which makes the Astro CLI reject the file (imported as written)`
       return { text: written, notes: [{ kind: 'dialect', text }] }
     }
     case 'text':
@@ -74,18 +77,24 @@ function scalarText(node: YamlScalar, name: string): ScalarText {
 
 function sameNumber(written: string, text: string, name: string): Note[] {
   if (written === text) return []
-  return [{ kind: 'normalised', text: `${name} is a number without quotes, which the Astro CLI writes in another way` }]
+  return [{ kind: 'normalised', text: `${name} is an unquoted number, which the Astro CLI reformats` }]
 }
 
 function inexact(written: string, name: string): ScalarText {
-  const text = `${name} is a number without quotes, of which the Astro CLI loses digits; imported as it is written`
+  const text = `${name} is an unquoted number that loses precision in the Astro CLI (imported as written)`
   return { text: written, notes: [{ kind: 'dialect', text }] }
 }
 
-/** A single quote in a value breaks in the CLI, which passes values on between the single quotes of a shell. */
+/**
+ * Returns a note if the value contains a single quote. The Astro CLI mangles such values, because it passes them to a
+ * shell in single quotes.
+ */
 function quoteNotes(text: string, name: string): Note[] {
   if (!text.includes("'")) return []
   return [
-    { kind: 'dialect', text: `${name} holds a single quote, which the Astro CLI breaks; imported as it is written` },
+    {
+      kind: 'dialect',
+      text: `${name} contains a single quote, which the Astro CLI does not handle correctly (imported as written)`,
+    },
   ]
 }

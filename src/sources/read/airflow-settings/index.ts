@@ -1,9 +1,9 @@
 /**
- * `plenum import airflow-settings`: the Astro CLI's `airflow_settings.yaml`, each connection and variable as the CLI
- * would make it in Airflow. Pools are left out; entries of the template that nobody filled in are passed over.
+ * The source for `plenum import airflow-settings`. Reads each connection and variable in the Astro CLI's
+ * `airflow_settings.yaml` as the CLI would create it in Airflow. Pools and unfilled template entries are skipped.
  *
- * Invariant: each id of a file gives one object, the last of several. Whatever the CLI would refuse or skip is a
- * finding with its place. The other objects are read even where the CLI would refuse the whole file.
+ * Invariant: each id in a file yields one entry, and the last definition wins. Anything that the CLI would reject or
+ * skip becomes a finding with its location. The remaining entries are read even if the CLI would reject the whole file.
  */
 import type { Finding, FoundEntry, Reading } from '../found.ts'
 import type { YamlItem, YamlMap } from '../located-tree.ts'
@@ -28,21 +28,21 @@ function readFile(written: TextFile): FileContent {
     ...readList(file, airflow, { name: 'variables', id: 'variable_name', read: readVariable }, findings),
   ]
   const pools = itemsOf(file, airflow, 'pools', findings).filter(({ node }) => isFilled(node)).length
-  return { found, findings, facts: pools === 0 ? [] : [`${plural(pools, 'pool')} of ${file.shown}, left out`] }
+  return { found, findings, facts: pools === 0 ? [] : [`${plural(pools, 'pool')} skipped in ${file.shown}`] }
 }
 
 function airflowOf(file: YamlFile, findings: Finding[]): YamlMap | undefined {
   const [document, second] = file.documents
   if (second !== undefined) {
-    const text = 'it has several YAML documents; only the first is read, by the Astro CLI too'
-    findings.push({ ...shapeFinding(`${file.shown}:1:1`, text, 'put all into one document'), severity: 'warning' })
+    const text = 'the file has several YAML documents, but Plenum and the Astro CLI only read the first'
+    findings.push({ ...shapeFinding(`${file.shown}:1:1`, text, 'merge the documents into one'), severity: 'warning' })
   }
   if (document === undefined || !isFilled(document)) return undefined
   const airflow = document.kind === 'map' ? fieldOf(document, 'airflow') : undefined
   if (airflow?.node.kind === 'map') return airflow.node
   if (airflow !== undefined && !isFilled(airflow.node)) return undefined
-  const text = 'it has no mapping "airflow" at its top, which is where the Astro CLI looks'
-  findings.push(shapeFinding(`${file.shown}:1:1`, text, 'is it an airflow_settings.yaml?'))
+  const text = 'the file has no top-level "airflow" mapping, which the Astro CLI requires'
+  findings.push(shapeFinding(`${file.shown}:1:1`, text, 'check that the file is an Astro CLI airflow_settings.yaml'))
   return undefined
 }
 
@@ -52,7 +52,7 @@ function shapeFinding(where: string, text: string, hint: string): Finding {
 
 interface List {
   readonly name: 'connections' | 'variables'
-  /** The field that names an entry. */
+  /** The name of the field that contains an entry's id. */
   readonly id: string
   readonly read: (entry: Entry, findings: Finding[]) => FoundEntry | undefined
 }
@@ -64,7 +64,11 @@ function readList(file: YamlFile, airflow: YamlMap, { name, id, read }: List, fi
     if (node.kind !== 'map') {
       const where = placedAt({ file, span })
       findings.push(
-        shapeFinding(where, `an entry of ${name} is no mapping`, `write "${id}:" and the other fields below each "-"`),
+        shapeFinding(
+          where,
+          `an entry in "${name}" is not a mapping`,
+          `write each entry as "- ${id}: …", followed by its other fields`,
+        ),
       )
       continue
     }
@@ -81,11 +85,11 @@ function readList(file: YamlFile, airflow: YamlMap, { name, id, read }: List, fi
 
 function withEarlier(found: FoundEntry, earlier: FoundEntry | undefined): FoundEntry {
   if (earlier === undefined) return found
-  const text = `it is also at ${earlier.origin.where}; the last one wins`
+  const text = `also defined at ${earlier.origin.where} (the last definition is used)`
   return { ...found, notes: [{ kind: 'dialect', text }, ...found.notes] }
 }
 
-/** The items of a list. The CLI reads a single mapping as a list of one. */
+/** Returns the items of a list. Like the Astro CLI, treats a single mapping as a one-item list. */
 function itemsOf(file: YamlFile, airflow: YamlMap, name: string, findings: Finding[]): readonly YamlItem[] {
   const item = fieldOf(airflow, name)
   if (item === undefined || !isFilled(item.node)) return []
@@ -96,7 +100,7 @@ function itemsOf(file: YamlFile, airflow: YamlMap, name: string, findings: Findi
       return [item]
     case 'scalar': {
       const where = placedAt({ file, span: item.span })
-      findings.push(shapeFinding(where, `"${name}" is no list`, 'begin each entry with "-"'))
+      findings.push(shapeFinding(where, `"${name}" must be a list`, 'start each entry with "-"'))
       return []
     }
   }

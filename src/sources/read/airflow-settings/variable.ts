@@ -15,21 +15,23 @@ export function readVariable(entry: Entry, findings: Finding[]): FoundEntry | un
   ): undefined => {
     findings.push(problem(entry, { severity, code: 'import-bad-variable', id, text, hint }))
   }
-  if (name === undefined) return refuse(undefined, 'its variable_name is no text', NAME_IT)
-  if (name.text === '') return refuse(undefined, 'it has no variable_name; the Astro CLI skips it', NAME_IT)
+  if (name === undefined) return refuse(undefined, 'variable_name must be a string', NAME_IT)
+  if (name.text === '')
+    return refuse(undefined, 'the variable has no variable_name, so the Astro CLI skips it', NAME_IT)
   if (value === undefined) {
-    const text = 'its variable_value is a list or a mapping, for which the Astro CLI refuses the file'
-    return refuse(name.text, text, 'write the JSON that the DAG shall read as a text in quotes')
+    const text = 'variable_value is a list or mapping, which makes the Astro CLI reject the file'
+    return refuse(name.text, text, 'write the value as a quoted JSON string')
   }
   if (value.text === '') {
     return refuse(
       name.text,
-      'it has no variable_value; the Astro CLI skips it',
-      'give it a value, or remove it',
+      'the variable has no variable_value, so the Astro CLI skips it',
+      'set variable_value, or remove the variable',
       'warning',
     )
   }
-  if (value.text.includes('\0')) return refuse(name.text, 'its value holds a NUL byte', 'remove the byte from the file')
+  if (value.text.includes('\0'))
+    return refuse(name.text, 'variable_value contains a NUL byte', 'remove the NUL byte from the file')
   const description = fieldText(entry, 'variable_description')?.text
   return {
     kind: 'variable',
@@ -42,4 +44,4 @@ export function readVariable(entry: Entry, findings: Finding[]): FoundEntry | un
   }
 }
 
-const NAME_IT = 'give it a name, or remove it'
+const NAME_IT = 'set variable_name, or remove the variable'

@@ -1,15 +1,16 @@
 /**
- * Which files `docker compose` takes in a folder when a call names none.
+ * Finds the files that `docker compose` uses in a folder when no `-f` option is passed.
  *
- *   COMPOSE_FILE     of the environment, else of `.env`: its files, in its order
- *   otherwise        the first base file that exists, and the first override, even if their names do not match
- *   no base file     an override alone, as in projects of the Astro CLI, which lays it over a file of its own
+ * - If `COMPOSE_FILE` is set (in the environment, else in `.env`): the files that it lists, in that order.
+ * - Otherwise: the first base file and the first override file that exist, even if their names do not match.
+ * - If there is no base file: only the override file. Astro CLI projects look like this, because the CLI supplies its
+ *   own base file.
  */
 import { delimiter } from 'node:path'
 import type { ComposeOptions } from './index.ts'
 import { projectScope } from './scope.ts'
 
-/** Names of base files, in the order of compose's own library. */
+/** The default base file names, in the order in which compose's library tries them. */
 export const COMPOSE_NAMES: readonly string[] = [
   'compose.yaml',
   'compose.yml',
@@ -23,7 +24,10 @@ const OVERRIDES = [
   'docker-compose.override.yaml',
 ]
 
-/** `names` are those of the files in `folder`. Paths are absolute, or begin there. */
+/**
+ * Returns the compose files to read, given the `names` of the files in `folder`. The returned paths are absolute or
+ * relative to `folder`.
+ */
 export function chosenComposeFiles(
   folder: string,
   names: readonly string[],

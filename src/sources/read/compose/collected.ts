@@ -1,9 +1,10 @@
 /**
- * Collects the variables of services, images and dev containers, and turns them into objects. What several of them take
- * from one place (an env file, a YAML anchor) becomes one object.
+ * Collects the environment variables of services, images and dev containers, and turns them into entries. A definition
+ * that several of them share (through an env file or a YAML anchor) becomes a single entry.
  *
- * Invariants: each place and value gives one object, however many use it. Where a name has several values all are kept,
- * and a finding says who has which. A value that is not known in full is not imported.
+ * Invariants: each combination of location and value produces one entry, however many services use it. If a name has
+ * several values, all are returned and a finding lists which service has which. A value that is only partly known is
+ * not imported.
  */
 import { environmentObject } from '../environment-object.ts'
 import type { Finding, FoundEntry, Note, Origin } from '../found.ts'
@@ -18,7 +19,7 @@ interface Values {
   readonly kind: FoundEntry['kind']
   readonly id: string
   readonly where: string
-  /** Who uses each value, by the value's text. It is kept in memory only. */
+  /** Maps each plaintext value to the services, builds and hooks that use it. Never leaves memory. */
   readonly users: Map<string, Set<string>>
 }
 
@@ -30,8 +31,8 @@ export class Collected {
   readonly #values = new Map<string, Values>()
 
   /**
-   * `user` says in whose environment the setting is, for people: a service, a build, a hook. `traceOf` is for a name
-   * without a value.
+   * Adds a setting as an entry or a finding. `user` is the display name of the service, build or hook that has the
+   * setting. `traceOf` supplies the origin of the value when the setting is only a name.
    */
   add(user: string, setting: Setting, traceOf: TraceOf = () => NO_TRACE): void {
     const { name, written, spot } = setting
@@ -74,7 +75,7 @@ export class Collected {
     if (this.#isNew(`${origin.where}\n${JSON.stringify(origin.place)}\n${kind}:${id}\n${value}`)) this.found.push(found)
   }
 
-  /** Adds a finding. One that several services have is added once. */
+  /** Adds a finding, unless an identical one was already added for another service. */
   report(finding: Finding): void {
     if (this.#isNew(JSON.stringify(finding))) this.findings.push(finding)
   }
@@ -83,15 +84,15 @@ export class Collected {
     for (const { kind, id, where, users } of this.#values.values()) {
       if (users.size < 2) continue
       const groups = [...users.values()].map((names) => [...names].join(', '))
-      const text = `it has one value in ${groups.join(', another in ')}`
-      const hint = kind === 'name' ? KEPT_APART : 'give each value an id of its own, or all of them one value'
+      const text = `the value differs between services: one value in ${groups.join(', another in ')}`
+      const hint = kind === 'name' ? KEPT_APART : 'use a separate id for each value, or use the same value everywhere'
       this.report({ severity: 'warning', code: 'import-compose-differs', where, id, text, hint })
     }
   }
 
   get facts(): readonly string[] {
     const { size } = this.#settings
-    return size === 0 ? [] : [`${size} settings of Airflow itself, left out`]
+    return size === 0 ? [] : [`${size} Airflow settings skipped`]
   }
 
   #isNew(key: string): boolean {
@@ -101,10 +102,13 @@ export class Collected {
   }
 }
 
-/** The hint for a variable with different values in several services. It cannot be renamed: their images read it. */
-const KEPT_APART = 'each service keeps reading its own value; a value that code reads from Vault needs its own name'
+/**
+ * The hint for a variable that has different values in different services. It does not suggest renaming the variable,
+ * because the services' images read it by name.
+ */
+const KEPT_APART = 'each service keeps using its own value; to read one of the values from Vault, give it a unique name'
 
-/** Why the setting is not imported; undefined when it is. */
+/** Returns the problem that prevents the setting from being imported, or undefined if there is none. */
 function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | undefined {
   if (written.kind === 'refused') {
     const { code, text, hint } = written
@@ -112,8 +116,9 @@ function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | und
   }
   const code = 'import-compose-variable'
   if (written.kind === 'bare') {
-    // A name that is set nowhere may be a piece of a value: `{ PASSWORD: first,rest }` has one behind the comma.
-    const text = 'this is a name without a value, and the environment has no variable of that name'
+    // The finding omits the name, because an unset name may be part of a secret: YAML parses `rest` in `{ PASSWORD:
+    // first,rest }` as a name without a value.
+    const text = 'a variable is listed without a value and is not set in the environment'
     return written.value === undefined ? { severity: 'warning', code, id: undefined, text, hint: SET_IT } : undefined
   }
   const { unset: hint } = written
@@ -129,15 +134,15 @@ function notesOf({ name, written, hides, whereOf }: Setting): Note[] {
   if (written.kind === 'text' && written.note !== undefined) notes.push({ kind: 'normalised', text: written.note })
   if (hides.length > 0) {
     const places = [...new Set(hides.map(whereIs))].join(', ')
-    notes.push({ kind: 'dialect', text: `${places} sets it too; the last one wins` })
+    notes.push({ kind: 'dialect', text: `also set at ${places}; the last definition wins` })
   }
   const used = written.kind === 'bare' ? [name] : written.kind === 'text' ? written.used : []
   for (const variable of used) {
     const where = whereOf(variable)
     const text =
       where === undefined
-        ? `it holds what the environment of this command has for ${variable}`
-        : `it holds ${variable} of ${where}`
+        ? `the value contains ${variable} from the environment of this command`
+        : `the value contains ${variable} from ${where}`
     notes.push({ kind: 'dialect', text })
   }
   return notes

@@ -1,6 +1,6 @@
 /**
- * Warns of services that add connections or variables to Airflow by their command. The command is neither executed nor
- * read: a finding names its line, so that these objects are not overlooked. Pure.
+ * Warns about services whose command adds connections or variables to Airflow. The command is not executed or parsed.
+ * The warning points to its line so that the user does not overlook those entries. Pure.
  */
 import type { Finding } from '../found.ts'
 import type { YamlNode } from '../located-tree.ts'
@@ -22,8 +22,8 @@ export function commandFindings(service: string, { node, spot }: Command): reado
     code: 'import-compose-command',
     where: `${file.shown}:${at}`,
     id: undefined,
-    text: `the service ${service} adds connections or variables here by a command, which is not read`,
-    hint: 'import the database of Airflow after it ran, and remove the command',
+    text: `service ${service} adds connections or variables with a command, which Plenum does not import`,
+    hint: 'import the Airflow database after the command has run, then remove the command',
   }))
 }
 

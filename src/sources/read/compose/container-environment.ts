@@ -1,8 +1,8 @@
 /**
- * Works out the environment of a service's container, as docker compose does when it starts one: first the env files in
- * their order, then what the service itself sets.
+ * Computes the environment of a service's container as docker compose does: first the env files in order, then the
+ * service's own `environment`.
  *
- * Invariant: each name has one setting, and that one remembers the places that it hides.
+ * Invariant: each name has exactly one setting, which records the locations of the definitions that it overrides.
  */
 import type { Finding } from '../found.ts'
 import { decodeText, type TextFile } from '../text-files.ts'
@@ -35,8 +35,8 @@ export function containerEnvironment(service: Service, scope: Scope): readonly S
 }
 
 /**
- * Whether compose would start the service. The values of all services are read, but a missing env file is a fault only
- * where compose needs it.
+ * Checks whether compose would start the service with the active profiles. The values of all services are read, but a
+ * missing env file is an error only for a service that would start.
  */
 function isActive({ profiles }: Service, { projectLookUp }: Scope): boolean {
   const active = (projectLookUp('COMPOSE_PROFILES') ?? '').split(',').map((name) => name.trim())
@@ -48,9 +48,9 @@ function envFileLayer(use: EnvFileUse, severity: Finding['severity'], scope: Sco
   if (file !== undefined) return layerOf(file, use.isRaw, scope, below)
   if (use.isRequired) {
     const where = whereIs(use.spot)
-    // The path is not shown, because it may hold the value of a variable.
-    const text = 'the env file named here cannot be read; what it sets is not imported'
-    const hint = 'put the file there and import again, or say required: false'
+    // The message omits the path, because the path may contain an interpolated secret.
+    const text = 'cannot read this env_file, so its variables are not imported'
+    const hint = 'create the file and import again, or mark it with required: false'
     scope.findings.push({ severity, code: 'import-compose-file', where, id: undefined, text, hint })
   }
   return NO_LAYER

@@ -1,4 +1,6 @@
-/** Works out what each service of a compose project gets when it starts, and whether it runs Airflow. */
+/**
+ * Resolves the container configuration of each service in a compose project, and detects which services run Airflow.
+ */
 import { basename, dirname, resolve } from 'node:path'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { decodeText, type TextFile } from '../text-files.ts'
@@ -14,26 +16,26 @@ import { type Setting, settingsOf } from './setting.ts'
 export interface Container {
   readonly name: string
   readonly image: string | undefined
-  /** Its own, or that of the service that builds its image. */
+  /** The service's own `build` section, or that of another service that builds the same image. */
   readonly build: Build | undefined
-  /** Undefined if nothing is built, or the file is missing. */
+  /** Undefined if the service has no build or the Dockerfile is missing. */
   readonly dockerfile: TextFile | undefined
-  /** The arguments of its build. */
+  /** The build arguments. */
   readonly args: ReadonlyMap<string, Sensitive<string>>
-  /** Entry point and command. */
+  /** The entrypoint and the command, joined with a space. */
   readonly command: string
-  /** From the Dockerfile, the env files and the service, in that order. It has no name that is left unset. */
+  /** The variables from the Dockerfile, the env files and the service, applied in that order. Omits unset variables. */
   readonly environment: ReadonlyMap<string, Sensitive<string>>
-  /** By name, the variables that a value in the compose file refers to. */
+  /** Maps each environment variable to the variables that its value refers to in the compose file. */
   readonly takes: ReadonlyMap<string, readonly string[]>
-  /** The names whose value needs a variable that is not set. Docker compose refuses the project for them. */
+  /** The environment variables whose value requires an unset variable. They make docker compose reject the project. */
   readonly lacking: readonly string[]
-  /** Absolute paths. */
+  /** The absolute paths of the service's env files. */
   readonly envFiles: readonly string[]
   readonly mounts: readonly Mount[]
   readonly ports: readonly PublishedPort[]
   readonly isAirflow: boolean
-  /** Whether it may parse DAGs or run tasks. */
+  /** Whether the container may parse DAGs or run tasks. */
   readonly runsDags: boolean
 }
 
@@ -44,7 +46,10 @@ const AIRFLOW_IMAGE =
   /(?:^|\/)(?:apache\/airflow|(?:docker-|ap-)?airflow(?:-scheduler|-worker)?|astro-runtime)(?:[:@]|$)|astrocrpublic/
 const FROM_AIRFLOW = /^\s*FROM\s.*(?:airflow|astro-runtime|astrocrpublic)/im
 
-/** `files`: compose files in the order of `-f`. `readCompose` reports what is wrong with them. */
+/**
+ * Returns a container for each service. `files` are the compose files in `-f` order. Problems in the files are ignored
+ * here, because `readCompose` reports them.
+ */
 export function readContainers(files: readonly TextFile[], options: ComposeOptions): readonly Container[] {
   const [first] = files
   if (first === undefined) return []
@@ -54,7 +59,7 @@ export function readContainers(files: readonly TextFile[], options: ComposeOptio
   const containers = [...services].map(([name, service]): Container => {
     const { image, mounts, ports } = service
     const build = service.build ?? builders.find((other) => other.image?.text === image?.text)?.build
-    // Docker also takes the default name in lower case.
+    // Docker also accepts a lower-case `dockerfile` as the default name.
     const names = build === undefined ? [] : [build.dockerfile, build.dockerfile.replace(/^Dockerfile$/, 'dockerfile')]
     const [dockerfile] = names.flatMap((one) => options.files.read(one, build?.context) ?? [])
     const built = dockerfile === undefined ? [] : (dockerSettings(dockerfile).groups.at(-1)?.settings ?? [])
@@ -89,7 +94,7 @@ function valueOf({ name, written }: Setting): [string, Sensitive<string>][] {
   return written.kind === 'refused' || written.value === undefined ? [] : [[name, written.value]]
 }
 
-/** What an image is built from: Airflow's image, another one into which Airflow is installed, or neither. */
+/** What a built image contains: it is based on an Airflow image, it installs Airflow itself, or it has no Airflow. */
 type Content = 'airflow' | 'installed' | 'other'
 
 function contentOf(dockerfile: TextFile, build: Build | undefined, { files }: ComposeOptions): Content | undefined {
@@ -101,11 +106,14 @@ function contentOf(dockerfile: TextFile, build: Build | undefined, { files }: Co
   )
   if ([text, ...lists.map((file) => decodeText(file).text)].some((one) => /apache[-/]airflow/.test(one)))
     return 'installed'
-  // Only Docker's own images, such as python, are known to lack Airflow.
+  // Only Docker's official images, such as `python`, are known not to contain Airflow.
   return /^\s*FROM\s+(?:--\S+\s+)*(?!--)\S*[/$]/im.test(text) ? undefined : 'other'
 }
 
-/** An env file is often shared with other services, so a setting of Airflow in one is weak evidence. */
+/**
+ * Guesses whether a service runs Airflow. An Airflow setting from an env file is only weak evidence, because env files
+ * are often shared with other services.
+ */
 function runsAirflow(
   { image, build, environment, mounts }: Service,
   command: readonly string[],
@@ -122,6 +130,6 @@ function runsAirflow(
   if (hasCommand && (hasDags || settings.some(isSetting))) return true
   if (command.some((one) => /^airflow\b/.test(one)) || (build !== undefined && hasDags)) return true
   if (content === 'other') return false
-  // Nothing is known of the image.
+  // The image's content is unknown, so decide from the service's own Airflow settings.
   return own.some(({ name }) => build !== undefined || name === 'AIRFLOW__CORE__EXECUTOR')
 }

@@ -2,8 +2,8 @@
  * Reads the variables that a devcontainer.json sets in `containerEnv`, `remoteEnv` and `build.args`. The file is JSON
  * with comments and trailing commas.
  *
- * `${localEnv:NAME}` and `${localEnv:NAME:default}` get their value from the environment of the call. Only the editor
- * knows every other `${…}`, so a value with one is a finding.
+ * `${localEnv:NAME}` and `${localEnv:NAME:default}` are resolved from the process environment. Only the editor can
+ * resolve any other `${…}`, so a value that contains one is reported as a finding.
  */
 import type { EnvSource } from '../../../hub/index.ts'
 import type { Finding } from '../found.ts'
@@ -49,7 +49,9 @@ function settingOf(
   // `null` removes the variable.
   if (node.kind === 'scalar' && node.isPlain && node.text === 'null') return []
   const value =
-    node.kind === 'scalar' ? expanded(node.text, env) : ({ kind: 'refused', text: 'its value is no text' } as const)
+    node.kind === 'scalar'
+      ? expanded(node.text, env)
+      : ({ kind: 'refused', text: 'the value is not a string' } as const)
   if (value.kind === 'text') {
     const written = { ...plainText(value.text), used: value.used, trace: value.trace }
     return [{ name, written, spot, whereOf: () => undefined, hides: [] }]
@@ -60,7 +62,7 @@ function settingOf(
     where: whereIs(spot),
     id: name,
     text: `${value.text}; the value is not imported`,
-    hint: 'set the variable in the environment and import again, or put the value into Vault by hand',
+    hint: 'set the variable in the environment and import again, or add the value to Vault manually',
   })
   return []
 }
@@ -84,14 +86,14 @@ function expanded(written: string, env: EnvSource): Expanded {
       const value = env.get(name)
       if (value === undefined && fallback === undefined) isMissing = true
       if (value !== undefined) used.push(name)
-      // An unset name that is not in capitals may be a piece of the value.
+      // Do not record an unset name that is not upper case, because it may be part of the secret.
       const isName = value !== undefined || /^[A-Z_][A-Z\d_]*$/.test(name)
       traces.push({ fromShell: isName ? [name] : [], hasEmpty: (value ?? fallback) === '' })
       return value ?? fallback ?? ''
     },
   )
-  // The text between the braces is not shown, because it may be a piece of the value.
-  if (isForeign) return { kind: 'refused', text: 'a ${…} in it is known only to the editor' }
-  if (isMissing) return { kind: 'refused', text: 'it uses a variable that the environment does not have' }
+  // The message omits the text between the braces, because it may be part of the secret.
+  if (isForeign) return { kind: 'refused', text: 'only the editor can resolve a ${…} in the value' }
+  if (isMissing) return { kind: 'refused', text: 'the value refers to an environment variable that is not set' }
   return { kind: 'text', text, used, trace: mergeTraces(traces) }
 }

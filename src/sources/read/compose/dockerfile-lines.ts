@@ -1,12 +1,12 @@
 /**
- * Splits a Dockerfile into its instructions, each with its lines. Continued lines are joined; comments and heredocs are
- * left out. Pure.
+ * Splits a Dockerfile into instructions with their line numbers. Continuation lines are joined, and comments and
+ * heredocs are skipped. Pure.
  */
 
 export interface Instruction {
-  /** In capitals. `ONBUILD ENV` has the keyword `ENV`. */
+  /** The instruction's keyword in upper case. For `ONBUILD ENV` it is `ENV`. */
   readonly keyword: string
-  /** The rest of the instruction, on one line. */
+  /** The text after the keyword, with continuation lines joined. */
   readonly rest: string
   readonly line: number
   readonly column: number
@@ -14,7 +14,7 @@ export interface Instruction {
 }
 
 export interface DockerLines {
-  /** A backslash, unless a directive says otherwise. */
+  /** The escape character: a backslash, unless an `# escape=` directive changes it. */
   readonly escape: string
   readonly instructions: readonly Instruction[]
 }
@@ -49,7 +49,7 @@ export function instructionsOf(text: string): DockerLines {
   return { escape, instructions }
 }
 
-/** The escape character. A directive sets it only at the top, before anything else. */
+/** Returns the escape character. An `# escape=` directive counts only at the very top of the file. */
 function escapeOf(lines: readonly string[]): string {
   for (const line of lines) {
     const [, name, value] = /^\s*#\s*([A-Za-z]+)\s*=\s*(.*?)\s*$/.exec(line) ?? []
@@ -70,10 +70,10 @@ function joinedFrom(
   for (let at = start; ; at += 1) {
     const line = lines[at]
     if (line === undefined) return { joined: parts.join(''), next: at }
-    // Between continued lines comments and empty lines do not count.
+    // Skip comments and blank lines between continuation lines.
     if (at > start && (line.trim() === '' || isComment(line))) continue
     const bare = line.replace(/[ \t]+$/, '')
-    // Two escape characters stand for one, which continues nothing.
+    // A doubled escape character is a literal one and does not continue the line.
     const isContinued = bare.endsWith(escape) && !bare.endsWith(`${escape}${escape}`)
     if (!isContinued) return { joined: [...parts, line].join(''), next: at + 1 }
     parts.push(bare.slice(0, -1))
@@ -86,20 +86,21 @@ function isComment(line: string): boolean {
 
 interface Heredocs {
   readonly exact: { readonly lines: readonly string[]; readonly ends: Ends }
-  /** For heredocs with `<<-`, whose lines lose their tabs. */
+  /** The lines without leading tabs, for `<<-` heredocs. */
   readonly untabbed: { readonly lines: readonly string[]; readonly ends: Ends }
 }
 
 type Ends = ReadonlyMap<string, number>
 
-/** The index at which each text is a line for the last time. */
+/** Maps the text of each line to the index of its last occurrence. */
 function endsIn(lines: readonly string[]): Ends {
   return new Map(lines.map((line, index) => [line, index]))
 }
 
 /**
- * The line after the heredocs that begin here. A `<<` without an end begins no heredoc: it may be part of a
- * calculation. `endsIn` has found the ends beforehand, which keeps the work linear.
+ * Returns the index of the first line after the instruction's heredocs. A `<<` without a matching terminator is not
+ * treated as a heredoc, because it may be an arithmetic shift. `endsIn` indexes the terminators in advance, which keeps
+ * the running time linear.
  */
 function behindHeredocs({ exact, untabbed }: Heredocs, start: number, rest: string): number {
   let at = start

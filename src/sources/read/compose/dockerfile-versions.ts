@@ -1,8 +1,9 @@
 /**
- * Finds the version of Airflow that a Dockerfile builds upon: in the tag of its base image, and in the packages that it
- * pins itself or in the files that it copies. Pure, except that it reads those files.
+ * Detects the Airflow version of a Dockerfile from the tag of its base image and from pinned packages, both in `RUN`
+ * instructions and in the requirements files that it copies. Pure, except that it reads those files.
  *
- * Invariant: a variable that only a build knows leaves a gap in the text, and a version with a gap does not count.
+ * Invariant: a variable that is only known at build time expands to an empty string, and a version that is incomplete
+ * as a result is ignored.
  */
 import { imageVersion, pinnedVersions, requiredVersions } from '../detected-version.ts'
 import type { DetectedVersion } from '../found.ts'
@@ -12,9 +13,9 @@ import { dockerWord, dockerWords } from './dockerfile-words.ts'
 import { interpolate, type Lookup } from './interpolation.ts'
 
 export interface BuildOptions {
-  /** Absolute path of the folder from which files are copied. */
+  /** The absolute path of the build context. */
   readonly context: string
-  /** The build's arguments. They win over defaults in the Dockerfile. */
+  /** The build arguments. They override the defaults in the Dockerfile. */
   readonly args: ReadonlyMap<string, string>
   readonly files: TextFiles
 }

@@ -1,21 +1,21 @@
 /**
- * Reads the words of `ENV` and `ARG` as BuildKit does: removes quotes and escapes, and fills in `$NAME` and
+ * Parses the arguments of `ENV` and `ARG` as BuildKit does: removes quotes and escapes, and expands `$NAME` and
  * `${NAME:-default}`. Pure.
  */
 
 export type DockerWord =
   | { readonly kind: 'text'; readonly text: string }
-  /** The word has variables that only a build knows. */
+  /** The word refers to variables that are only known at build time. */
   | { readonly kind: 'unknown'; readonly names: readonly string[] }
   | { readonly kind: 'malformed'; readonly text: string }
 
 /**
- * The variables by name. Undefined: it is declared, and only a build knows its value. No entry: it comes from the base
- * image, or is set nowhere.
+ * The variables in scope, by name. An undefined value means that the variable is declared but only known at build time.
+ * A variable that is not in the map comes from the base image or is unset.
  */
 type Variables = ReadonlyMap<string, string | undefined>
 
-/** Splits a text at blanks outside of quotes. Quotes and escapes stay. */
+/** Splits a string at whitespace outside quotes. Quotes and escapes are preserved. */
 export function dockerWords(text: string, escape: string): string[] {
   const words: string[] = []
   let word = ''
@@ -50,12 +50,12 @@ export function dockerWord(word: string, escape: string, variables: Variables): 
   }
 }
 
-/** Ends the recursion. It is caught in this file. */
+/** Thrown to abort the recursive expansion of a malformed word. Never leaves this file. */
 class WordProblem extends Error {}
 
 const DEEPEST = 50
 const NAME = /[\p{L}_][\p{L}\p{Nd}_]*/uy
-/** Variables that only a shell has. BuildKit puts nothing in their place. */
+/** Special shell parameters such as `$1` and `$?`. BuildKit expands them to an empty string. */
 const SPECIAL = /\p{Nd}+|[@*#?$!-]/uy
 
 class Expander {
@@ -72,14 +72,16 @@ class Expander {
     this.#variables = variables
   }
 
-  /** Reads up to the character `end`, and past it; '' stands for the end of the word. */
+  /**
+   * Expands the word up to the character `end`, and consumes that character. Pass '' to expand the rest of the word.
+   */
   expand(end: string): string {
     let text = ''
     for (;;) {
       const sign = this.#word.charAt(this.#at)
       if (sign === '') {
         if (end === '') return text
-        throw new WordProblem('a ${ is never closed in it')
+        throw new WordProblem('unclosed ${ in the value')
       }
       this.#at += 1
       if (sign === end) return text
@@ -98,7 +100,7 @@ class Expander {
 
   #single(): string {
     const end = this.#word.indexOf("'", this.#at)
-    if (end === -1) throw new WordProblem('a quote is opened in it and never closed')
+    if (end === -1) throw new WordProblem('unclosed quote in the value')
     const text = this.#word.slice(this.#at, end)
     this.#at = end + 1
     return text
@@ -108,7 +110,7 @@ class Expander {
     let text = ''
     for (;;) {
       const sign = this.#next()
-      if (sign === '') throw new WordProblem('a quote is opened in it and never closed')
+      if (sign === '') throw new WordProblem('unclosed quote in the value')
       if (sign === '"') return text
       if (sign === '$') text += this.#dollar()
       else if (sign === this.#escape) {
@@ -124,7 +126,7 @@ class Expander {
     const name = this.#match(NAME)
     if (name === undefined) {
       if (!isBraced && this.#match(SPECIAL) !== undefined) return ''
-      if (isBraced) throw new WordProblem('a ${ in it is followed by no name')
+      if (isBraced) throw new WordProblem('missing variable name after ${ in the value')
       return '$'
     }
     return isBraced ? this.#braced(name) : this.#valueOf(name)
@@ -139,16 +141,17 @@ class Expander {
 
   #braced(name: string): string {
     const operator = /^(?:\}|:?[-+])/.exec(this.#word.slice(this.#at, this.#at + 2))?.[0]
-    if (operator === undefined) throw new WordProblem('a ${…} in it is none that Plenum understands')
+    if (operator === undefined) throw new WordProblem('unsupported ${…} syntax in the value')
     this.#at += operator.length
     if (operator === '}') return this.#valueOf(name)
     this.#depth += 1
-    if (this.#depth > DEEPEST) throw new WordProblem(`a \${…} in it is nested deeper than ${DEEPEST}`)
+    if (this.#depth > DEEPEST) throw new WordProblem(`\${…} is nested more than ${DEEPEST} levels deep`)
     const known = this.unknown.length
     const operand = this.expand('}')
     this.#depth -= 1
     const value = this.#variables.get(name)
-    // Only a build knows whether the argument is given, and whether the base image sets the variable.
+    // The result depends on whether the argument is passed or the base image sets the variable, which is only known at
+    // build time.
     if (value === undefined && (this.#variables.has(name) || operator.endsWith('+') || operand === '')) {
       this.unknown.push(name)
       return ''

@@ -1,9 +1,9 @@
 /**
- * Reads the variables that `ENV` and `ARG` set in a Dockerfile, stage by stage, and fills in variables that are set
- * above them. Nothing is built.
+ * Reads the variables that `ENV` and `ARG` set in each stage of a Dockerfile, and expands references to variables that
+ * were set earlier. Nothing is built.
  *
- * Invariant: a value that only a build knows (an `ARG` without default, what the base image sets, an expression that is
- * not understood) is a finding and never a guess.
+ * Invariant: a value that is only known at build time (an `ARG` without a default, a variable of the base image, an
+ * unsupported expression) is reported as a finding and never guessed.
  */
 import type { Finding } from '../found.ts'
 import { encodingErrorOf } from '../encoding-errors.ts'
@@ -15,12 +15,12 @@ import { plainText, type Setting, type SettingGroups } from './setting.ts'
 
 interface Stage {
   readonly name: string
-  /** Undefined: only a build knows the value. */
+  /** The stage's variables. A value is undefined if it is only known at build time. */
   readonly variables: Map<string, string | undefined>
   readonly own: Map<string, Setting>
 }
 
-/** The groups are the stages, in the order in which they are built. */
+/** Returns the settings of a Dockerfile, with one group for each build stage, in build order. */
 export function dockerSettings(file: TextFile): SettingGroups {
   const { text, badLines } = decodeText(file)
   const [bad] = badLines
@@ -31,8 +31,8 @@ export function dockerSettings(file: TextFile): SettingGroups {
   return new DockerReader(file, escape).read(instructions)
 }
 
-const BY_HAND = 'where it is a secret, put it into Vault by hand'
-const KEEP_DOLLAR = `write the value in single quotes where the dollar sign is a part of it; ${BY_HAND}`
+const BY_HAND = 'if the value is a secret, add it to Vault manually'
+const KEEP_DOLLAR = `put the value in single quotes if the dollar sign is literal; ${BY_HAND}`
 
 class DockerReader {
   readonly #file: TextFile
@@ -74,9 +74,9 @@ class DockerReader {
       this.#assign(instruction, words)
       return
     }
-    // `ENV NAME the rest of the line`
+    // The legacy form, `ENV NAME value`, in which the value is the rest of the line.
     const value = instruction.rest.slice(first.length).trim()
-    if (value === '') this.#problem('error', instruction, undefined, 'ENV has a name and no value here')
+    if (value === '') this.#problem('error', instruction, undefined, 'ENV has a name but no value')
     else this.#assign(instruction, [`${first}=${value}`])
   }
 
@@ -95,7 +95,10 @@ class DockerReader {
     return this.#stages.at(-1) ?? this.#global
   }
 
-  /** Sets the variables of one instruction. All of them see the values from before it. */
+  /**
+   * Sets the variables of one instruction. Their values are expanded with the variables as they were before the
+   * instruction.
+   */
   #assign(instruction: Instruction, words: readonly string[]): void {
     const { variables, own } = this.#stage
     const assigned = words.map((word) => {
@@ -105,20 +108,20 @@ class DockerReader {
     })
     for (const { name, value } of assigned) {
       if (!/^[^\s"'$]+$/.test(name)) {
-        this.#problem('error', instruction, undefined, 'this is not NAME=value')
+        this.#problem('error', instruction, undefined, 'expected NAME=value')
         continue
       }
-      // `ARG NAME=""` leaves the value to the build, like `ARG NAME`.
+      // Like `ARG NAME`, `ARG NAME=""` means that the value is passed at build time.
       const isOpen = instruction.keyword === 'ARG' && value.kind === 'text' && value.text === ''
       variables.set(name, value.kind === 'text' && !isOpen ? value.text : undefined)
       own.delete(name)
       if (isOpen) continue
       if (value.kind === 'text') this.#take(instruction, name, value.text)
       else if (value.kind === 'malformed') this.#problem('error', instruction, name, value.text)
-      // `PATH=$PATH:…` only adds to what the image has, and needs no finding.
+      // `PATH=$PATH:…` only extends a variable of the base image, so it needs no finding.
       else if (!value.names.includes(name)) {
-        // The variables are not named: mostly they are the rest of a password.
-        const text = 'a $ in it is read as a variable that is not set here and is known only to a build'
+        // The message omits the variable names, because they are usually the part of a password that follows a `$`.
+        const text = 'a $ in the value refers to a variable that is only known at build time'
         this.#problem('warning', instruction, name, text, KEEP_DOLLAR)
       }
     }

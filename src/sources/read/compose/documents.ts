@@ -1,8 +1,8 @@
 /**
- * Parses a compose file into its YAML documents, each a mapping.
+ * Parses a compose file into its YAML documents, each of which must be a mapping.
  *
- * Invariant: nothing is read of a file that is not text or not YAML, and a finding says so. Docker compose refuses it
- * too.
+ * Invariant: a file that is not valid UTF-8 or YAML is skipped entirely and reported as a finding. Docker compose
+ * rejects such a file too.
  */
 import type { Finding } from '../found.ts'
 import type { YamlMap, YamlNode } from '../located-tree.ts'
@@ -23,7 +23,7 @@ export function documentsOf(file: TextFile, findings: Finding[]): readonly YamlM
   )
   const start = { file, line: 1, column: 1, lastLine: 1 }
   if (documents.length === 0 && findings.length === before) {
-    findings.push(shapeFinding(start, undefined, 'there is nothing in it'))
+    findings.push(shapeFinding(start, undefined, 'the compose file is empty'))
   }
   if (documents.length > 1) {
     findings.push({
@@ -31,20 +31,20 @@ export function documentsOf(file: TextFile, findings: Finding[]): readonly YamlM
       code: 'import-compose-documents',
       where: file.shown,
       id: undefined,
-      text: `it has ${documents.length} documents; they are laid over one another, as docker compose does today`,
-      hint: 'make one of them: older versions of compose read the first alone',
+      text: `the file has ${documents.length} YAML documents, which are merged as in current versions of docker compose`,
+      hint: 'merge them into one document, because older versions of compose read only the first',
     })
   }
   return documents.flatMap((root) => {
     if (root.kind === 'map') return [root]
-    findings.push(shapeFinding(start, undefined, 'this is no compose file: there is no mapping at its top'))
+    findings.push(shapeFinding(start, undefined, 'not a valid compose file: the top level must be a mapping'))
     return []
   })
 }
 
-/** The finding for a file that is not text, and is therefore not read at all. */
+/** Returns the finding for a file that is skipped because it is not valid UTF-8. */
 export function notText({ shown }: TextFile, line: number): Finding {
-  const text = 'this line is not UTF-8; nothing of the file was read'
+  const text = 'this line is not valid UTF-8, so the whole file was skipped'
   const where = `${shown}:${line}`
   return { severity: 'error', code: 'import-not-text', where, id: undefined, text, hint: 'save the file as UTF-8' }
 }

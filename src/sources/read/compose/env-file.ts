@@ -1,18 +1,20 @@
 /**
- * Parses the files that `env_file` names, and the project's `.env`, as docker compose reads them. Python-dotenv reads
- * them otherwise (`hub/dotenv.ts`). The rules of compose:
+ * Parses `env_file` files and the project's `.env` as docker compose does. Python-dotenv has different rules (see
+ * `hub/dotenv.ts`). These are the rules of compose:
  *
- * - `KEY=value`, `KEY: value`, `export KEY=value`; names of letters, digits and `_ . - [ ]`; a name alone gets its
- *   value from the environment.
- * - Unquoted: to the end of the line; ` #` (a blank, then the sign) begins a comment; blanks at both ends go.
- * - 'single': literal, over several lines too; only `\'` is an escape.
- * - "double": escapes `\a \b \c? \f \n \r \t \v \\ \" \$` and `\0` with octal digits; then interpolation.
- * - Interpolation with every form of compose files, `$NAME` included, in unquoted and double-quoted values.
+ * - A line is `KEY=value`, `KEY: value` or `export KEY=value`. Names consist of letters, digits and `_ . - [ ]`. A name
+ *   without a value gets its value from the environment.
+ * - An unquoted value runs to the end of the line and is trimmed. ` #` (with a leading space) starts a comment.
+ * - A single-quoted value is literal and may span lines. The only escape is `\'`.
+ * - A double-quoted value supports the escapes `\a \b \c? \f \n \r \t \v \\ \" \$` and `\0` with octal digits. Escapes
+ *   are replaced before interpolation.
+ * - Unquoted and double-quoted values support the same interpolation as compose files, including `$NAME`.
  *
- * One difference, on purpose: compose refuses the whole file for one bad line. Here the line is a problem, and the rest
- * is read.
+ * There is one deliberate difference: compose rejects the whole file if one line is invalid, whereas this parser
+ * reports the line and reads the rest.
  *
- * Invariant: values are wrapped as soon as they are read, and a problem names its line and never its text.
+ * Invariant: values are wrapped in `Sensitive` as soon as they are read. A problem has a line number but never the
+ * line's text.
  */
 import { CONTROL_ESCAPES } from '../../../base/text/escapes.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -22,10 +24,10 @@ import { type Interpolated, interpolate, type Lookup, traceOfText } from './inte
 
 export interface EnvFileValue {
   readonly value: Sensitive<string>
-  /** From 1, both included. */
+  /** The first and last line of the assignment, 1-based and inclusive. */
   readonly line: number
   readonly lastLine: number
-  /** Whether it refers to a variable that is set nowhere, in whose place there is nothing. */
+  /** Whether the value refers to an unset variable, which was replaced with an empty string. */
   readonly hasUnset: boolean
   readonly trace: Trace
 }
@@ -37,14 +39,14 @@ export interface EnvFileProblem {
 }
 
 export interface EnvFileContent {
-  /** The last of several with one name wins. */
+  /** The values by name. If a name is assigned more than once, the last assignment wins. */
   readonly values: ReadonlyMap<string, EnvFileValue>
   readonly problems: readonly EnvFileProblem[]
 }
 
 /**
- * A variable in a value is looked up with `lookUp`, then above in the file, then with `before`. `traceOf` covers the
- * variables of both functions.
+ * Parses an env file. A variable reference is resolved with `lookUp` first, then from earlier lines of the file, then
+ * with `before`. `traceOf` must cover the variables of both `lookUp` and `before`.
  */
 export function parseEnvFile(
   text: string,
@@ -55,7 +57,7 @@ export function parseEnvFile(
   return new EnvFileParser(text, lookUp, before, traceOf, interpolate).parse()
 }
 
-/** Like `parseEnvFile`, but references such as `${X:-y}` stay as they are written. */
+/** Like `parseEnvFile`, but does not expand references such as `${X:-y}`. */
 export function parseEnvTemplates(text: string): EnvFileContent {
   return new EnvFileParser(text, nothing, nothing, () => NO_TRACE, literal).parse()
 }
@@ -82,7 +84,7 @@ class EnvFileParser {
   readonly #problems: EnvFileProblem[] = []
   #offset = 0
   #line = 1
-  /** The last line that is no assignment. */
+  /** The number of the most recent line that was not a valid assignment. */
   #brokenLine = -1
 
   constructor(text: string, lookUp: Lookup, before: Lookup, traceOf: TraceOf, fill: typeof interpolate) {
@@ -102,7 +104,7 @@ class EnvFileParser {
       const key = this.#read(KEY)?.groups
       const name = key?.['name']
       if (name === undefined) {
-        this.#problem(line, undefined, 'this line is not NAME=value and is skipped')
+        this.#problem(line, undefined, 'line skipped: expected NAME=value')
         this.#read(LINE)
       } else if (key?.['sign'] === undefined) {
         const value = this.#lookUp(name)
@@ -122,9 +124,9 @@ class EnvFileParser {
     const clear = quote === "'" ? this.#single() : quote === '"' ? this.#double() : this.#unquoted()
     const above = { isBroken: this.#brokenLine === line - 1, text: this.#lines[line - 2] }
     if (clear === undefined) {
-      // The name is left out: the line may continue the value of one above it.
-      this.#problem(line, undefined, 'a quote is opened here and never closed')
-      // Nobody can tell where the value was meant to end, but the lines that follow may be complete.
+      // Omit the name, because this line may really be part of a secret that starts on an earlier line.
+      this.#problem(line, undefined, 'unclosed quote on this line')
+      // The intended end of the value is unknown. Skip only this line, because the following lines may be valid.
       this.#read(LINE)
     } else if (clear.kind === 'text' && isRestOfValue(name, clear.text, above)) {
       this.#problem(line, undefined, REST_OF_VALUE)
@@ -174,7 +176,9 @@ class EnvFileParser {
   }
 }
 
-/** Removes what Go takes for blanks: unlike in JavaScript, a byte order mark is none, and U+0085 is one. */
+/**
+ * Trims trailing whitespace as Go defines it: unlike in JavaScript, U+0085 is whitespace and a byte order mark is not.
+ */
 function withoutTrailingSpaces(text: string): string {
   let end = text.length
   while (end > 0 && /[^\S\uFEFF]|\u0085/.test(text.charAt(end - 1))) end -= 1
@@ -183,8 +187,8 @@ function withoutTrailingSpaces(text: string): string {
 
 export function refusalText(refusal: Exclude<Interpolated, { kind: 'text' }>): string {
   return refusal.kind === 'required'
-    ? 'a $ in it is read as a variable that has to be set, and is set nowhere'
-    : 'a ${…} in it is none that compose understands; a dollar sign that is meant is written $$'
+    ? 'a $ in the value refers to a required variable that is not set'
+    : 'the value contains ${…} syntax that compose does not support; a literal dollar sign is written $$'
 }
 
 function literal(text: string): Interpolated {
@@ -198,7 +202,7 @@ function unescape(inner: string): string {
   return inner
     .replaceAll('\\"', '"')
     .replaceAll(/\\(?:([abfnrtv$"\\])|0(\d{0,3}))/g, (_, letter?: string, octal?: string) => {
-      // Interpolation turns it into one `$` again.
+      // Interpolation later turns `$$` back into a single `$`.
       if (letter === '$') return '$$'
       if (letter !== undefined) return ESCAPES.get(letter) ?? letter
       const digits = octal ?? ''

@@ -1,4 +1,4 @@
-/** Tells compose files, Dockerfiles and devcontainer.json apart, by their names alone. */
+/** Distinguishes compose files, Dockerfiles and devcontainer.json by file name. */
 export type FileKind = 'compose' | 'dockerfile' | 'devcontainer'
 
 export function kindOf(path: string): FileKind {

@@ -1,17 +1,18 @@
 /**
- * `plenum import compose`: finds the environment variables that containers get from compose files (with everything that
- * these extend, include and take from env files), Dockerfiles and devcontainer.json, and the secrets of compose files.
+ * `plenum import compose`: finds the environment variables that containers get from compose files (including `extends`,
+ * `include` and env files), Dockerfiles and devcontainer.json. Also finds the secrets that compose files define.
  * Nothing is executed, built or fetched.
  *
- *   chosen-files.ts which files docker compose takes in a folder
- *   project.ts      files -> one project, as docker compose puts it together
- *   service.ts      one service; setting.ts: one place that sets a variable, and what it hides
- *   scope.ts        the variables that are filled in, and the folder that paths begin at
- *   collected.ts    settings of all of them -> objects, each place once
- *   service-versions.ts, dockerfile-versions.ts   which Airflow the images have
+ *   chosen-files.ts finds the files that docker compose uses in a folder
+ *   project.ts      merges the files into one project, as docker compose does
+ *   service.ts      merges the definitions of one service
+ *   setting.ts      one definition of a variable, and the definitions that it overrides
+ *   scope.ts        the variables for interpolation, and the base folder for relative paths
+ *   collected.ts    turns all settings into entries, one for each definition
+ *   service-versions.ts, dockerfile-versions.ts   detect the Airflow version of the images
  *
- * Invariant: every place that sets a variable becomes an object or a finding with its line, or it is hidden by another
- * place whose object says so.
+ * Invariant: every definition of a variable becomes an entry or a finding with its line number, unless it is
+ * overridden. In that case the entry that overrides it has a note about it.
  */
 import { dirname } from 'node:path'
 import type { EnvSource } from '../../../hub/index.ts'
@@ -34,13 +35,19 @@ import { type Setting, settingsOf, whereIs } from './setting.ts'
 export interface ComposeOptions {
   /** The process environment. */
   readonly env: EnvSource
-  /** What the files name: env files, other compose files, the files of secrets. */
+  /** Reads referenced files: env files, other compose files and secret files. */
   readonly files: TextFiles
-  /** Absolute folder where docker compose is called, when its files were chosen there: its `.env` counts too. */
+  /**
+   * The absolute path of the folder in which docker compose runs, if the compose files were selected from that folder.
+   * Its `.env` is read too.
+   */
   readonly calledIn?: string | undefined
 }
 
-/** `files`: compose files in the order of `-f`, Dockerfiles and devcontainer.json, told apart by their names. */
+/**
+ * Reads the entries in compose files (in `-f` order), Dockerfiles and devcontainer.json. The type of each file is
+ * detected from its name.
+ */
 export function readCompose(files: readonly TextFile[], options: ComposeOptions): Reading {
   const collected = new Collected()
   const of = (kind: FileKind): readonly TextFile[] => files.filter(({ path }) => kindOf(path) === kind)
@@ -65,7 +72,7 @@ function addProject(files: readonly TextFile[], options: ComposeOptions, collect
   const findings: Parameters<Collected['report']>[0][] = []
   const scope = projectScope({ folder: dirname(first.path), findings, ...options })
   const { services, resources } = readProject(files, scope)
-  /** The setting of Airflow whose command reads a secret, by the secret's name. */
+  /** Maps the name of a secret to the Airflow `…_CMD` setting that reads it. */
   const commands = new Map<string, string>()
   for (const [name, service] of services) {
     for (const setting of containerEnvironment(service, scope)) {
@@ -82,7 +89,7 @@ function addProject(files: readonly TextFile[], options: ComposeOptions, collect
     const setting = commands.get(resource.name)
     if (setting !== undefined) {
       const where = whereIs(resource.spot)
-      collected.report(neededFinding(resource.name, where, `is what ${setting} reads, a setting of Airflow itself`))
+      collected.report(neededFinding(resource.name, where, `is read by the Airflow setting ${setting}`))
       continue
     }
     const object = resourceObject(resource, options.files)
@@ -93,7 +100,10 @@ function addProject(files: readonly TextFile[], options: ComposeOptions, collect
   return [...services.values()]
 }
 
-/** `AIRFLOW__CORE__FERNET_KEY_CMD: cat /run/secrets/fernet_key` */
+/**
+ * Returns the names of the secrets that a setting reads, as in `AIRFLOW__CORE__FERNET_KEY_CMD: cat
+ * /run/secrets/fernet_key`.
+ */
 function secretsRead({ name, written }: Setting): string[] {
   if (!/^AIRFLOW__.+_CMD$/.test(name) || written.kind !== 'text') return []
   return [...written.value.reveal().matchAll(/\/run\/secrets\/([\w.-]+)/g)].map(([, secret = '']) => secret)

@@ -1,41 +1,40 @@
 /**
- * Fills in `$NAME` and `${NAME…}` in compose files and in the env files of docker compose, as the Compose specification
- * describes it (interpolation).
+ * Expands `$NAME` and `${NAME…}` in compose files and their env files, following the interpolation rules of the Compose
+ * specification.
  *
- *   $NAME ${NAME}          the value, else nothing
- *   ${NAME:-d} ${NAME-d}   else d; with the colon also when it is empty
- *   ${NAME:?m} ${NAME?m}   else an error
- *   ${NAME:+a} ${NAME+a}   a when it is set (with the colon: and not empty), else nothing
- *   $$                     a dollar sign
+ *   $NAME ${NAME}          the value, or an empty string if unset
+ *   ${NAME:-d} ${NAME-d}   the value, or d if unset (with the colon: unset or empty)
+ *   ${NAME:?m} ${NAME?m}   the value, or an error if unset (with the colon: unset or empty)
+ *   ${NAME:+a} ${NAME+a}   a if set (with the colon: set and not empty), otherwise an empty string
+ *   $$                     a literal dollar sign
  *
- * d, a and m may hold all of these again, and braces in pairs, such as JSON. A dollar sign before anything else stays.
- * Nothing is filled in within the value of a variable. No other syntax of a shell is understood: `${NAME/x/y}` is an
- * error.
+ * d, a and m may contain nested references and balanced braces, such as JSON. Any other dollar sign is literal. A
+ * variable's value is not expanded again. Other shell syntax, such as `${NAME/x/y}`, is an error.
  *
- * Invariant: no message names a variable that is set nowhere. A text such as `x$Lantern9` is mostly a password, and the
- * "name" is a piece of it.
+ * Invariant: messages never include the name of an unset variable. A string such as `x$Lantern9` is usually a password,
+ * so the "name" would reveal part of it.
  */
 import { mergeTraces, type Trace, type TraceOf } from '../variable-trace.ts'
 
-/** What a name is set to; undefined when nowhere. */
+/** Returns the value of a variable, or undefined if it is not set. */
 export type Lookup = (name: string) => string | undefined
 
 export type Interpolated =
   | {
       readonly kind: 'text'
       readonly text: string
-      /** Every variable that gave its value, in order. */
+      /** The variables whose values were substituted, in order. */
       readonly used: readonly string[]
-      /** Whether a variable is set nowhere and has no default. */
+      /** Whether the template refers to an unset variable that has no default. */
       readonly hasUnset: boolean
-      /** Variables that gave no value, in a form that allows for it: `${NAME:-d}`, `${NAME:+a}`. */
+      /** The variables that were unset or empty in a form that allows it: `${NAME:-d}` or `${NAME:+a}`. */
       readonly defaulted: readonly string[]
-      /** Variables that are set and select the `a` of `${NAME:+a}`. */
+      /** The variables that were set in `${NAME:+a}`, so that `a` was substituted. */
       readonly tested: readonly string[]
-      /** Whether a variable, or its default, is the empty string. */
+      /** Whether a substituted value or default was the empty string. */
       readonly hasEmpty: boolean
     }
-  /** A `${NAME?…}` whose variable is set nowhere. */
+  /** The variable in a `${NAME?…}` is not set. */
   | { readonly kind: 'required' }
   | { readonly kind: 'malformed' }
 
@@ -47,7 +46,7 @@ interface Names {
   hasEmpty: boolean
 }
 
-/** The deepest nesting that is read. Nobody nests further, and the stack does not overflow. */
+/** The maximum nesting depth. It is far above what real files need, and prevents a stack overflow. */
 const DEEPEST = 100
 const NAME = /[_a-zA-Z][_a-zA-Z0-9]*/y
 const OPERATOR = /:?[-?+]/y
@@ -72,7 +71,7 @@ export function traceOfText(result: Extract<Interpolated, { kind: 'text' }>, tra
   ])
 }
 
-/** Ends the recursion. It is caught in this file. */
+/** Thrown to abort the recursive expansion. Never leaves this file. */
 class Refusal extends Error {
   readonly because: Exclude<Interpolated, { kind: 'text' }>
 
@@ -109,7 +108,10 @@ function expand(template: string, lookUp: Lookup, names: Names, depth: number): 
   }
 }
 
-/** The brace that closes the one at `open`. Where braces do not come in pairs, the last one of the line. */
+/**
+ * Returns the index of the brace that closes the one at `open`. If the braces are unbalanced, returns the last closing
+ * brace on the line.
+ */
 function closingBrace(template: string, open: number): number {
   let depth = 0
   let last = -1

@@ -1,6 +1,6 @@
 /**
- * Turns JSON with comments and trailing commas into plain JSON. Both become blanks, so that lines and columns stay the
- * same. Pure.
+ * Converts JSON with comments and trailing commas to plain JSON. Both are replaced with spaces, so that line and column
+ * numbers stay the same. Pure.
  */
 
 const TOKEN =

@@ -1,20 +1,20 @@
 /**
- * Turns an unquoted scalar of a compose file into the text that docker compose passes to a container. Pure.
+ * Converts an unquoted scalar in a compose file to the string that docker compose passes to the container. Pure.
  *
- * Compose reads YAML with Go's parser, which knows dates and more numbers than YAML 1.2 (`012` is octal, `1_000` a
- * thousand), and writes them again in Go's own way. One difference, on purpose: a number that would lose digits stays
- * as it is written, because whoever wrote it meant all of them.
+ * Compose uses Go's YAML parser, which recognizes dates and more number formats than YAML 1.2 (`012` is octal, `1_000`
+ * is 1000), and then formats them as Go does. There is one deliberate difference: a number that would lose digits is
+ * returned as written, because its author meant all of them.
  */
 
 export type PlainText =
   | { readonly kind: 'nothing' }
   | { readonly kind: 'text'; readonly text: string }
   /**
-   * A number that compose hands on in another form than it is written. `isExact` is false where compose would lose
-   * digits; `text` has them all.
+   * A number that compose reformats. `isExact` is false if compose would lose digits, in which case `text` still has
+   * all of them.
    */
   | { readonly kind: 'number'; readonly text: string; readonly isExact: boolean }
-  /** Infinity, or no number at all. */
+  /** Infinity or NaN, which compose rejects. */
   | { readonly kind: 'refused' }
 
 const DATE =
@@ -30,7 +30,7 @@ export function composePlain(written: string): PlainText {
   if (!/^[-+.\d]/.test(written)) return { kind: 'text', text: written }
   const date = goDate(written)
   if (date !== undefined) return numberOf(written, date)
-  // Behind a leading point, underscores have to separate digits.
+  // In a number that starts with a decimal point, underscores are only allowed between digits.
   const digits = /^\..*(?:_(?!\d)|(?<!\d)_)/.test(written) ? written : written.replaceAll('_', '')
   if (/^-0(?:\.0)?$/.test(written)) return numberOf(written, '-0')
   const integer = integerOf(digits)
@@ -49,12 +49,15 @@ function numberOf(written: string, text: string): PlainText {
 const MIN_INTEGER = -(2n ** 63n)
 const MAX_INTEGER = 2n ** 64n - 1n
 
-/** Undefined where it is no integer, or too large for Go, which then reads a float. */
+/**
+ * Parses an integer. Returns undefined if `digits` is not an integer or is too large for Go, which then parses it as a
+ * float.
+ */
 function integerOf(digits: string): bigint | undefined {
   const groups = INTEGER.exec(digits)?.groups
   if (groups === undefined) return undefined
   const { sign, hex, octal, binary, decimal = '' } = groups
-  // `0129` is no octal number, and none with a leading zero is decimal.
+  // `0129` is not valid octal, and a decimal integer cannot have a leading zero.
   if (/^0\d/.test(decimal)) return undefined
   const size =
     hex !== undefined
@@ -63,12 +66,12 @@ function integerOf(digits: string): bigint | undefined {
         ? BigInt(`0o${octal}`)
         : BigInt(binary === undefined ? decimal : `0b${binary}`)
   const value = sign === '-' ? -size : size
-  // Go takes the largest integers only without a sign.
+  // Go accepts integers above the int64 range only without a sign.
   if (value < MIN_INTEGER || value > MAX_INTEGER || (sign === '+' && value >= -MIN_INTEGER)) return undefined
   return value
 }
 
-/** Go's `%v`: the shortest digits that mean the same, with an exponent below 1e-4 and from 1e6. */
+/** Formats a float like Go's `%v`: the shortest exact digits, with an exponent if it is below 1e-4 or at least 1e6. */
 function goFloat(value: number): string {
   const [mantissa = '', exponent = ''] = value.toExponential().split('e')
   const power = Number(exponent)
@@ -76,7 +79,7 @@ function goFloat(value: number): string {
   return `${mantissa}e${power < 0 ? '-' : '+'}${String(Math.abs(power)).padStart(2, '0')}`
 }
 
-/** The digits that count, without sign, point, exponent and zeros at both ends. */
+/** Returns the significant digits of a number, without sign, decimal point, exponent, and leading or trailing zeros. */
 function significant(number: string): string {
   return number
     .replace(/[eE].*$/, '')
@@ -85,12 +88,15 @@ function significant(number: string): string {
     .replace(/0+$/, '')
 }
 
-/** `2024-01-02` is `2024-01-02 00:00:00 +0000 UTC` to a container. Undefined where it is no date. */
+/**
+ * Formats a date as Go does, so `2024-01-02` becomes `2024-01-02 00:00:00 +0000 UTC`. Returns undefined if `written` is
+ * not a date.
+ */
 function goDate(written: string): string | undefined {
   const groups = DATE.exec(written)?.groups
   if (groups === undefined) return undefined
   const { year = '', month = '', day = '', gap, hour = '0', minute = '0', second = '0', fraction = '', zone } = groups
-  // Only a time behind a T has a zone, and it must.
+  // A time after `T` must have a time zone, and a time after a space must not.
   if (gap !== undefined && (gap === ' ') !== (zone === undefined)) return undefined
   const date = new Date(Date.UTC(Number(year), Number(month) - 1, Number(day)))
   const isReal = date.getUTCMonth() === Number(month) - 1 && date.getUTCDate() === Number(day)

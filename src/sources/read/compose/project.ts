@@ -1,9 +1,9 @@
 /**
- * Merges compose files into one project, as docker compose does. Each document gets what it includes, its services get
- * what they extend, and the result is laid over that of the files before.
+ * Merges compose files into one project, as docker compose does. For each document, `include` and `extends` are
+ * resolved first, and the result is then merged over the earlier files.
  *
- * Invariants: the work ends (a file that includes itself, a service that extends itself, and more than `MAX_FILES` are
- * findings), and a problem in one file never keeps the others from being read.
+ * Invariants: reading always terminates, because an include cycle, an extends cycle and more than `MAX_FILES` files are
+ * reported as findings. A problem in one file never prevents the other files from being read.
  */
 import { dirname, isAbsolute, join } from 'node:path'
 import type { Finding } from '../found.ts'
@@ -17,10 +17,10 @@ import { type Scope, shapeFinding, textIn, withEnvFiles } from './scope.ts'
 import { extendService, layService, NO_SERVICE, seenFrom, type Service } from './service.ts'
 import { type Spot, whereIs } from './setting.ts'
 
-/** The services by name; jobs as `jobs.<name>`. */
+/** A merged compose project. Services are keyed by name, and jobs by `jobs.<name>`. */
 export interface Project {
   readonly services: ReadonlyMap<string, Service>
-  /** By `secrets.<name>` and `configs.<name>`. */
+  /** The secrets and configs, keyed by `secrets.<name>` and `configs.<name>`. */
   readonly resources: ReadonlyMap<string, Resource>
 }
 
@@ -30,7 +30,7 @@ export function readProject(files: readonly TextFile[], scope: Scope): Project {
   return new ProjectReader().read(files, scope, [])
 }
 
-/** The most files that are read. More are a mistake, or meant to keep the machine busy. */
+/** The maximum number of files to read. A project with more is either a mistake or a denial-of-service attempt. */
 const MAX_FILES = 500
 const MAX_CHAIN_LENGTH = 100
 
@@ -41,7 +41,9 @@ interface Services {
 
 class ProjectReader {
   #files = 0
-  /** The services of files that others extend. Each file is read once for all services that see the same variables. */
+  /**
+   * Caches the services of files that `extends` refers to, so that each file is read once for each set of variables.
+   */
   readonly #extendable = new Map<Lookup, Map<string, Services>>()
 
   read(files: readonly TextFile[], scope: Scope, including: readonly string[]): Project {
@@ -65,7 +67,7 @@ class ProjectReader {
   #document(reader: ServiceContext, root: YamlMap, including: readonly string[]): Project {
     const own: Project = { services: servicesOf(reader, root), resources: readResources(reader, root) }
     const includes = this.#includes(reader, root.entries.get('include'), including)
-    // What is included first wins over what is included later, and the file itself over both.
+    // Precedence: the file itself wins over its includes, and an earlier include wins over a later one.
     const whole = includes.reduce((top, included) => layProject(included, top, extendService), own)
     return { ...whole, services: this.#extended(reader, whole.services) }
   }
@@ -73,7 +75,7 @@ class ProjectReader {
   #includes(reader: ServiceContext, item: YamlItem | undefined, including: readonly string[]): readonly Project[] {
     if (item === undefined || (item.node.kind === 'scalar' && item.node.text === '')) return []
     if (item.node.kind !== 'list') {
-      reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, 'include is no list'))
+      reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, 'include must be a list'))
       return []
     }
     return item.node.items.flatMap((one) => this.#include(reader, one, including))
@@ -91,7 +93,7 @@ class ProjectReader {
     const files = paths.flatMap((path) => {
       const file = this.#open(scope, path, spot, 'import-compose-include')
       if (file !== undefined && !including.includes(file.path)) return [file]
-      if (file !== undefined) scope.findings.push(problem('import-compose-include', spot, 'it includes itself'))
+      if (file !== undefined) scope.findings.push(problem('import-compose-include', spot, 'the file includes itself'))
       return []
     })
     const [first] = files
@@ -132,10 +134,10 @@ class ProjectReader {
     if (below === undefined || chain.includes(link) || chain.length > MAX_CHAIN_LENGTH) {
       const text =
         below === undefined
-          ? 'the service that it extends is not there'
+          ? 'extends refers to a service that does not exist'
           : chain.includes(link)
-            ? 'it extends itself'
-            : `it extends more than ${MAX_CHAIN_LENGTH} services, one after the other`
+            ? 'the service extends itself'
+            : `the extends chain is longer than ${MAX_CHAIN_LENGTH} services`
       reader.scope.findings.push(problem('import-compose-extends', base.spot, text))
       return own
     }
@@ -162,14 +164,14 @@ class ProjectReader {
 
   #open(scope: Scope, path: string, spot: Spot, code: ProblemCode): TextFile | undefined {
     if (/^[a-z][a-z\d+.-]+:|^git@/i.test(path)) {
-      scope.findings.push(problem(code, spot, 'the file that it names is on another machine and is not fetched'))
+      scope.findings.push(problem(code, spot, 'the referenced file is remote, and Plenum does not fetch remote files'))
       return undefined
     }
     const file = this.#files < MAX_FILES ? scope.files.read(path, scope.folder) : undefined
     const text =
       this.#files < MAX_FILES
-        ? 'the file named here cannot be read'
-        : `more than ${MAX_FILES} files include or extend each other here`
+        ? 'cannot read the referenced file'
+        : `include and extends refer to more than ${MAX_FILES} files`
     if (file === undefined) scope.findings.push(problem(code, spot, text))
     return file
   }
@@ -182,9 +184,9 @@ function problem(code: ProblemCode, spot: Spot, text: string): Finding {
 }
 
 const PROBLEM_HINTS = {
-  'import-compose-include': 'name the files that belong together in the call, one after the other',
-  'import-compose-extends': 'correct the name or the path; the service was read without what it extends',
-  'import-compose-file': 'put the file there, or remove the entry',
+  'import-compose-include': 'list all compose files of the project on the command line, in order',
+  'import-compose-extends': 'fix the service name or the path; the service was read without its base service',
+  'import-compose-file': 'create the file, or remove the reference to it',
 }
 
 function servicesOf(reader: ServiceContext, root: YamlMap): Map<string, Service> {
@@ -196,7 +198,7 @@ function servicesOf(reader: ServiceContext, root: YamlMap): Map<string, Service>
     const item = root.entries.get(key)
     if (item === undefined || isEmpty(item.node)) continue
     if (item.node.kind !== 'map') {
-      reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `${key} is no mapping`))
+      reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `${key} must be a mapping`))
       continue
     }
     for (const [name, one] of item.node.entries) {

@@ -1,7 +1,7 @@
 /**
- * Parses an env file of the format `raw`: `NAME=value` to the end of the line, as `docker run --env-file` reads it.
- * There are no quotes, no comments after a value and no interpolation. A name alone takes its value from the
- * environment.
+ * Parses an env file in the `raw` format, as `docker run --env-file` does: `NAME=value`, where the value is the rest of
+ * the line. Quotes, trailing comments and interpolation are not supported. A name without a value gets its value from
+ * the environment.
  */
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { isRestOfValue, REST_OF_VALUE } from '../rest-of-value.ts'
@@ -22,7 +22,7 @@ export function parseRawEnvFile(text: string, lookUp: Lookup, traceOf: TraceOf):
     const name = equals === -1 ? statement : statement.slice(0, equals)
     const value = equals === -1 ? lookUp(name) : statement.slice(equals + 1)
     if (name === '' || /\s/.test(name)) {
-      problems.push({ line, name: undefined, text: 'this line is not NAME=value and is skipped' })
+      problems.push({ line, name: undefined, text: 'line skipped: expected NAME=value' })
       brokenLine = line
     } else if (value === undefined) {
       brokenLine = line

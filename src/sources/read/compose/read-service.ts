@@ -1,7 +1,7 @@
 /**
- * Reads one service of a compose file into a `Service`, and fills in the variables of its scope.
+ * Parses one service of a compose file into a `Service`, and interpolates the variables of its scope.
  *
- * Invariant: an entry that is not valid is a finding, and the other entries of the service are read.
+ * Invariant: an invalid key or item is reported as a finding, and the rest of the service is still read.
  */
 import { resolve } from 'node:path'
 import { sensitive } from '../../../base/sensitive/index.ts'
@@ -24,7 +24,7 @@ import {
 } from './service.ts'
 import { type Layer, NO_LAYER, type Setting, type Spot, whereIs, type Written } from './setting.ts'
 
-/** The file that is being read, for places in findings, and its scope. */
+/** The file that is being read (used for the locations in findings) and its scope. */
 export interface ServiceContext {
   readonly scope: Scope
   readonly file: TextFile
@@ -34,13 +34,13 @@ export function spotOf({ file }: ServiceContext, { span }: YamlItem): Spot {
   return { file, ...span }
 }
 
-/** Undefined where nothing is set: `service:` alone. */
+/** Parses a service definition. Returns undefined if it is empty (only `service:`) or is not a mapping. */
 export function readService(reader: ServiceContext, name: string, item: YamlItem): Service | undefined {
   const { node } = item
   if (isReset(node)) return { ...NO_SERVICE, isFresh: true }
   if (node.kind === 'scalar' && node.text === '') return undefined
   if (node.kind !== 'map') {
-    reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `the service ${name} is no mapping`))
+    reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `service ${name} must be a mapping`))
     return undefined
   }
   const entry = (key: string): YamlItem | undefined => node.entries.get(key)
@@ -58,7 +58,7 @@ export function readService(reader: ServiceContext, name: string, item: YamlItem
     mounts: itemsOf(entry('volumes')).flatMap((one) => readMount(reader, one)),
     ports: itemsOf(entry('ports')).flatMap((one) => readPort(reader, one)),
   }
-  // Tags below `!override` do not count.
+  // Tags nested inside an `!override` service are ignored.
   return isOverride(node) ? { ...untagged(service), isFresh: true } : service
 }
 
@@ -76,7 +76,7 @@ function isNothing(node: YamlNode): boolean {
   return node.kind === 'scalar' && node.isPlain && /^(?:|~|null|Null|NULL)$/.test(node.text)
 }
 
-/** `environment` or `args`: a mapping, or a list of `NAME=value`. */
+/** Parses `environment` or `args`, which may be a mapping or a list of `NAME=value` items. */
 function readLayer(reader: ServiceContext, item: YamlItem | undefined, what: string): Layer {
   if (item === undefined) return NO_LAYER
   const { node } = item
@@ -88,7 +88,7 @@ function readLayer(reader: ServiceContext, item: YamlItem | undefined, what: str
     const byName = new Map(settings.map((setting) => [setting.name, setting]))
     return { isFresh: isOverride(node), settings: byName, isListed: true }
   }
-  reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `${what} is neither mapping nor list`))
+  reader.scope.findings.push(shapeFinding(spotOf(reader, item), undefined, `${what} must be a mapping or a list`))
   return NO_LAYER
 }
 
@@ -97,7 +97,7 @@ function mapSettings(reader: ServiceContext, { entries }: YamlMap): Map<string, 
     [...entries].map(([name, item]): readonly [string, Setting | 'gone'] => {
       if (isReset(item.node)) return [name, 'gone']
       const { projectLookUp } = reader.scope
-      return [name, setting(reader, item, name, writtenOf(reader.scope, item.node, 'its value'), projectLookUp)]
+      return [name, setting(reader, item, name, writtenOf(reader.scope, item.node, 'the value'), projectLookUp)]
     }),
   )
 }
@@ -107,11 +107,11 @@ function listSetting(reader: ServiceContext, item: YamlItem, what: string): Sett
   const spot = spotOf(reader, item)
   if (isReset(node)) return []
   if (node.kind !== 'scalar' || isNothing(node)) {
-    reader.scope.findings.push(shapeFinding(spot, undefined, `an entry of the list ${what} is not NAME=value`))
+    reader.scope.findings.push(shapeFinding(spot, undefined, `each item of ${what} must have the form NAME=value`))
     return []
   }
-  const written = writtenOf(reader.scope, node, 'it')
-  // This finding names nothing, because the entry has no plain name: its text may be a secret, or a piece of one.
+  const written = writtenOf(reader.scope, node, 'the item')
+  // The finding has no id, because the item has no plain name and its text may be a secret or part of one.
   const refuse = ({ code, text, hint }: Extract<Written, { kind: 'refused' }>): [] => {
     reader.scope.findings.push({ severity: 'error', code, where: whereIs(spot), id: undefined, text, hint })
     return []
@@ -121,13 +121,13 @@ function listSetting(reader: ServiceContext, item: YamlItem, what: string): Sett
     if (written.kind === 'refused' && (name === node.text || name.includes('$'))) return refuse(written)
     return [setting(reader, item, name, written)]
   }
-  // The name may hold variables too.
+  // Split after interpolation, because the name may contain variables too.
   const whole = written.value.reveal()
   const equals = whole.indexOf('=')
   const name = equals === -1 ? whole : whole.slice(0, equals)
   if (!node.text.includes('=') && (written.used.length > 0 || written.unset !== undefined))
-    return refuse(shapeRefused('there are only variables where NAME=value is expected'))
-  if (/\s$/.test(name)) return refuse(shapeRefused('there is a space between its name and the equals sign'))
+    return refuse(shapeRefused('expected NAME=value, but the item has variable references and no equals sign'))
+  if (/\s$/.test(name)) return refuse(shapeRefused('unexpected space between the name and the equals sign'))
   const lookUp = what === 'args' ? reader.scope.projectLookUp : reader.scope.lookUp
   const value = equals === -1 ? BARE : { ...written, value: sensitive(whole.slice(equals + 1)) }
   return [setting(reader, item, name, value, lookUp)]
@@ -154,7 +154,8 @@ function setting(
 }
 
 /**
- * Reads the image, without findings: it only shows which program runs, and docker itself says what is wrong with it.
+ * Reads the image name. Reports no findings, because the name is only used to detect which program runs and docker
+ * reports an invalid name itself.
  */
 function readImage(reader: ServiceContext, item: YamlItem | undefined): Service['image'] {
   const text = filledIn(reader, item)
@@ -180,14 +181,16 @@ function itemsOf(item: YamlItem | undefined): readonly YamlItem[] {
   return item?.node.kind === 'list' && !isReset(item.node) ? item.node.items : []
 }
 
-/** The short form of an entry in `volumes` or `ports`, or the keys of its long form joined in the same way. */
+/**
+ * Returns an item of `volumes` or `ports` in short syntax. For the long syntax, joins the values of `keys` with colons.
+ */
 function shortForm(reader: ServiceContext, item: YamlItem, keys: readonly string[]): string {
   const { node } = item
   if (node.kind !== 'map') return filledIn(reader, item) ?? ''
   return keys.map((key) => filledIn(reader, node.entries.get(key)) ?? '').join(':')
 }
 
-/** Named volumes are left out. */
+/** Parses a bind mount. Named volumes are skipped. */
 function readMount(reader: ServiceContext, item: YamlItem): Mount[] {
   const [, source, target] = /^([.~/][^:]*):([^:]+)/.exec(shortForm(reader, item, ['source', 'target'])) ?? []
   if (source === undefined || target === undefined) return []
@@ -196,7 +199,7 @@ function readMount(reader: ServiceContext, item: YamlItem): Mount[] {
   return [{ source: resolve(folder, path), target: target.replace(/(?<=.)\/$/, '') }]
 }
 
-/** Ranges, and ports that Docker chooses, are left out. */
+/** Parses a published port. Port ranges and host ports that Docker assigns are skipped. */
 function readPort(reader: ServiceContext, item: YamlItem): PublishedPort[] {
   const form = shortForm(reader, item, ['host_ip', 'published', 'target'])
   const [, address = '', published, target] = /^(?:(.*):)?(\d+):(\d+)(?:\/tcp)?$/.exec(form) ?? []
@@ -236,7 +239,7 @@ function envFileUse(reader: ServiceContext, item: YamlItem): EnvFileUse[] {
   }
   const path = node.kind === 'map' ? at('path') : textIn(scope, node, spot, 'env_file')
   if (path === undefined || path === '') {
-    scope.findings.push(shapeFinding(spot, undefined, 'env_file names no file here'))
+    scope.findings.push(shapeFinding(spot, undefined, 'env_file does not specify a path'))
     return []
   }
   const isRequired = at('required') !== 'false'
@@ -262,6 +265,6 @@ function readExtends(reader: ServiceContext, item: YamlItem | undefined): Extend
   }
   const service = node.kind === 'map' ? at('service') : textIn(reader.scope, node, spot, 'extends')
   if (service !== undefined) return { service, file: at('file'), spot }
-  reader.scope.findings.push(shapeFinding(spot, undefined, 'extends names no service'))
+  reader.scope.findings.push(shapeFinding(spot, undefined, 'extends does not specify a service'))
   return undefined
 }

@@ -1,8 +1,8 @@
 /**
- * Reads the top-level `secrets` and `configs` of a compose file. Their value is in an environment variable, in the file
- * itself, in another file, or somewhere outside of compose.
+ * Reads the top-level `secrets` and `configs` of a compose file. A value may come from an environment variable, inline
+ * content, another file, or an external store.
  *
- * Invariant: each of them is an object or a finding, except the credentials that Plenum itself created.
+ * Invariant: every secret and config becomes an entry or a finding, except for credentials that Plenum created.
  */
 import { storedVariable } from '../../../airflow/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -65,7 +65,7 @@ function resourceOf(
 }
 
 function fieldText({ scope }: ServiceContext, { node }: YamlItem): Written {
-  return node.kind === 'scalar' ? interpolated(scope, node.text) : shapeRefused('it is no text')
+  return node.kind === 'scalar' ? interpolated(scope, node.text) : shapeRefused('the value must be a string')
 }
 
 export function layResource(below: Resource | undefined, top: Resource): Resource {
@@ -75,13 +75,15 @@ export function layResource(below: Resource | undefined, top: Resource): Resourc
 export type ResourceObject =
   | { readonly kind: 'found'; readonly found: FoundEntry }
   | { readonly kind: 'finding'; readonly finding: Finding }
-  /** Credentials that Plenum itself left there for Airflow. They open Vault, so they cannot be kept in it. */
+  /**
+   * Credentials that Plenum wrote for Airflow. They are needed to log in to Vault, so they cannot be stored in Vault.
+   */
   | { readonly kind: 'own' }
 
-/** The folder beside plenum.yaml that `plenum up` writes to. */
+/** Matches the `.plenum` folder next to plenum.yaml, which `plenum up` writes to. */
 const OWN_FOLDER = /(?:^|[\\/])\.plenum[\\/]/
 
-/** `files`: where the secret's own file is read. */
+/** Turns a secret or config into an entry or a finding. `files` is used to read a secret's `file`. */
 export function resourceObject(resource: Resource, files: Scope['files']): ResourceObject {
   const { kind, name, fields, lookUp, traceOf } = resource
   const refused = [...fields.values()].find(({ written }) => written.kind === 'refused')
@@ -105,7 +107,7 @@ export function resourceObject(resource: Resource, files: Scope['files']): Resou
   const path = textOf(resource, 'file')
   if (path !== undefined && OWN_FOLDER.test(path)) return { kind: 'own' }
   if (path !== undefined) return kind === 'config' ? problem(resource, 'config') : fileObject(resource, path, files)
-  const text = `the ${kind} ${name} does not say where it is`
+  const text = `${kind} ${name} has no source (file, environment, content or external)`
   return { kind: 'finding', finding: shapeFinding(resource.spot, name, text) }
 }
 
@@ -116,7 +118,7 @@ function substituted(resource: Resource, value: Sensitive<string>, trace: Trace)
   return { kind: 'found', found: withTrace(object(resource, value, []).found, trace) }
 }
 
-/** A field as text. It must not be shown, as it may hold the value of a variable. */
+/** Returns a field's value. Never show it in a message, because it may contain an interpolated secret. */
 function textOf({ fields }: Resource, key: (typeof FIELDS)[number]): string | undefined {
   const written = fields.get(key)?.written
   return written?.kind === 'text' ? written.value.reveal() : undefined
@@ -127,7 +129,7 @@ function fileObject(resource: Resource, path: string, files: Scope['files']): Re
   if (file === undefined) return problem(resource, 'unreadable')
   const { text, badLines } = decodeText(file)
   if (badLines.length > 0) return problem(resource, 'bytes')
-  const note = 'its file ends with a line end, which is a part of the secret as compose hands it on'
+  const note = 'the secret file ends with a newline, which compose passes on as part of the secret'
   const notes: Note[] = text.endsWith('\n') ? [{ kind: 'dialect', text: note }] : []
   return object(resource, sensitive(text), notes, file.path)
 }
@@ -138,43 +140,44 @@ const PROBLEMS: Readonly<Record<ProblemKind, Problem>> = {
   external: {
     severity: 'warning',
     code: 'import-compose-external',
-    text: 'is kept outside of compose, where Plenum cannot read it',
-    hint: 'put its value into Vault by hand',
+    text: 'is external, so Plenum cannot read it',
+    hint: 'add the value to Vault manually',
   },
   unset: {
     severity: 'error',
     code: 'import-compose-variable',
-    text: 'needs a variable that is set nowhere',
+    text: 'refers to a variable that is not set',
     hint: SET_IT,
   },
   config: {
     severity: 'warning',
     code: 'import-compose-file',
-    text: 'is a file, which is not imported',
-    hint: 'if it holds a secret, put that into Vault by hand',
+    text: 'is a file, and config files are not imported',
+    hint: 'if the file contains a secret, add the secret to Vault manually',
   },
   unreadable: {
     severity: 'error',
     code: 'import-compose-file',
-    text: 'is a file that cannot be read',
-    hint: 'put the file there, and import again',
+    text: 'refers to a file that cannot be read',
+    hint: 'create the file and import again',
   },
   bytes: {
     severity: 'error',
     code: 'import-not-text',
-    text: 'is a file that is not UTF-8',
+    text: 'refers to a file that is not valid UTF-8',
     hint: 'keep it as a file, or encode it as base64',
   },
 }
 
 function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBLEMS[what].hint): ResourceObject {
   const { severity, code, text } = PROBLEMS[what]
-  const said = `the ${kind} ${name} ${text}`
-  return { kind: 'finding', finding: { severity, code, where: whereIs(spot), id: name, text: said, hint } }
+  const message = `${kind} ${name} ${text}`
+  return { kind: 'finding', finding: { severity, code, where: whereIs(spot), id: name, text: message, hint } }
 }
 
 /**
- * Makes the object. It has no place that `--finish` could edit: an entry of `secrets` is invalid without its source.
+ * Creates the entry. It has no line range for `--finish` to edit, because removing the source would make the item in
+ * `secrets` invalid.
  */
 function object(
   { kind, name, spot }: Resource,
@@ -185,6 +188,6 @@ function object(
   const origin = { source: 'compose', where: whereIs(spot), place: { kind: 'file', file } } as const
   const data = storedVariable(value)
   const found = { id: name, data, description: undefined, team: undefined, origin, notes }
-  // A config need not be a secret: its name and value decide that later.
+  // A config is not necessarily a secret, so it is classified later by its name and value.
   return { kind: 'found', found: kind === 'secret' ? { kind: 'secret', ...found } : { kind: 'name', ...found } }
 }

@@ -1,9 +1,9 @@
 /**
- * The scope in which a compose file is read: the folder that its paths begin at, the variables that are filled in, and
+ * The scope in which a compose file is read: the base folder for relative paths, the variables for interpolation, and
  * the list that collects findings.
  *
- * Invariant: the environment of the call wins over `.env` files, and the `.env` of the project wins over that of an
- * included file, as in docker compose.
+ * Invariant: as in docker compose, the process environment wins over `.env` files, and the project's `.env` wins over
+ * the `.env` of an included file.
  */
 import { findStandIn } from '../../../airflow/detect/index.ts'
 import type { EnvSource } from '../../../hub/index.ts'
@@ -22,11 +22,11 @@ export interface Scope {
   readonly folder: string
   readonly lookUp: Lookup
   /**
-   * Looks up variables of the project, without those that an included project has for itself. Compose uses it for names
-   * without a value in a mapping.
+   * Looks up a variable of the top-level project, ignoring variables that only an included project has. Compose uses
+   * this lookup for mapping keys that have no value.
    */
   readonly projectLookUp: Lookup
-  /** `.env:3`; undefined for what is in the environment of the call. */
+  /** Returns where a variable is set, such as `.env:3`, or undefined if it comes from the process environment. */
   readonly whereOf: (variable: string) => string | undefined
   readonly traceOf: TraceOf
   readonly files: TextFiles
@@ -35,14 +35,14 @@ export interface Scope {
 
 export interface ScopeOptions {
   readonly folder: string
-  /** The folder where docker compose is called, if it is another one. Its `.env` wins. */
+  /** The folder in which docker compose runs, if it is not `folder`. Its `.env` takes precedence. */
   readonly calledIn?: string | undefined
   readonly env: EnvSource
   readonly files: TextFiles
   readonly findings: Finding[]
 }
 
-/** The scope of the project itself. */
+/** Creates the scope of the top-level project. */
 export function projectScope({ folder, calledIn = folder, env, files, findings }: ScopeOptions): Scope {
   const lookUp: Lookup = (name) => env.get(name)
   const traceOf: TraceOf = (name) => (lookUp(name) === undefined ? NO_TRACE : { fromShell: [name], hasEmpty: false })
@@ -55,7 +55,8 @@ export function projectScope({ folder, calledIn = folder, env, files, findings }
 }
 
 /**
- * Adds the variables of these files to a scope. Later files win over earlier ones, and what was there wins over all.
+ * Adds the variables of `envFiles` to a scope. Later files win over earlier ones, and the variables of `outer` win over
+ * all files.
  */
 export function withEnvFiles(outer: Scope, envFiles: readonly TextFile[]): Scope {
   const values = new Map<string, { readonly value: Sensitive<string>; readonly where: string; readonly trace: Trace }>()
@@ -70,7 +71,7 @@ export function withEnvFiles(outer: Scope, envFiles: readonly TextFile[]): Scope
         values.set(name, { value, where: `${file.shown}:${line}`, trace })
     }
     outer.findings.push(
-      ...content.problems.map(({ line, name, text: said }) => lineFinding('warning', file, line, name, said)),
+      ...content.problems.map(({ line, name, text: message }) => lineFinding('warning', file, line, name, message)),
       ...[...content.values].flatMap(([name, { hasUnset, line }]) => (hasUnset ? unsetFinding(file, line, name) : [])),
       ...badLines.map((line) => lineFinding('warning', file, line, undefined, NOT_TEXT)),
     )
@@ -84,11 +85,11 @@ export function withEnvFiles(outer: Scope, envFiles: readonly TextFile[]): Scope
 }
 
 function unsetFinding({ shown }: TextFile, line: number, id: string): Finding {
-  const text = `${IS_UNSET}; compose replaces it with nothing`
+  const text = `${IS_UNSET}; compose replaces it with an empty string`
   return { severity: 'warning', code: 'import-compose-variable', where: `${shown}:${line}`, id, text, hint: QUOTE_IT }
 }
 
-export const NOT_TEXT = 'this line is not UTF-8 and is skipped'
+export const NOT_TEXT = 'line skipped: not valid UTF-8'
 
 export function lineFinding(
   severity: Finding['severity'],
@@ -101,7 +102,7 @@ export function lineFinding(
   if (text === NOT_TEXT) {
     return { severity, code: 'import-not-text', where, id: name, text, hint: 'save the file as UTF-8' }
   }
-  const hint = 'a line is NAME=value, or a comment that begins with #; docker compose refuses the whole file for it'
+  const hint = 'write NAME=value, or start a comment with #; docker compose rejects the whole file because of this line'
   return { severity, code: 'import-bad-line', where, id: name, text, hint }
 }
 
@@ -109,9 +110,11 @@ export function shapeFinding(spot: Spot, id: string | undefined, text: string): 
   return { severity: 'error', code: 'import-compose-shape', where: whereIs(spot), id, text, hint: SHAPE_HINT }
 }
 
-const SHAPE_HINT = 'correct it: docker compose refuses it too; everything else was read'
+const SHAPE_HINT = 'fix the file, because docker compose rejects it too; the rest of the file was read'
 
-/** A text with its variables filled in, such as a path. Undefined, with a finding, where that fails. */
+/**
+ * Returns a scalar, such as a path, with its variables interpolated. On failure, adds a finding and returns undefined.
+ */
 export function textIn(scope: Scope, node: YamlNode, spot: Spot, what: string): string | undefined {
   const written = writtenOf(scope, node, what)
   if (written.kind === 'text') return written.value.reveal()
@@ -122,17 +125,17 @@ export function textIn(scope: Scope, node: YamlNode, spot: Spot, what: string): 
   return undefined
 }
 
-/** The value of a mapping's entry; `bare` where it has none. */
+/** Parses and interpolates a YAML value. The result is `bare` if the value is null or missing. */
 export function writtenOf(scope: Scope, node: YamlNode, what: string): Written {
   if (node.kind !== 'scalar')
-    return shapeRefused(`${what} is a ${node.kind === 'map' ? 'mapping' : 'list'} and no text`)
+    return shapeRefused(`${what} must be a string, not a ${node.kind === 'map' ? 'mapping' : 'list'}`)
   const { text, isPlain, tag } = node
   const plain = isPlain && tag === undefined ? composePlain(text) : ({ kind: 'text', text } as const)
   switch (plain.kind) {
     case 'nothing':
       return { kind: 'bare', value: undefined }
     case 'refused':
-      return shapeRefused(`${what} is infinite or no number to YAML, which compose refuses`)
+      return shapeRefused(`${what} is infinity or NaN in YAML, which compose rejects`)
     case 'text':
       return interpolated(scope, plain.text)
     case 'number':
@@ -140,9 +143,8 @@ export function writtenOf(scope: Scope, node: YamlNode, what: string): Written {
   }
 }
 
-const RESPELT =
-  'it is a number or a date without quotes, which compose writes in another way; it is imported as compose writes it'
-const LOSSY = 'it is a number without quotes, of which compose drops digits; all digits are imported'
+const RESPELT = 'compose reformats this unquoted number or date, so the reformatted value is imported'
+const LOSSY = 'compose drops digits from this unquoted number, but Plenum imports all of them'
 
 export function shapeRefused(text: string): Extract<Written, { kind: 'refused' }> {
   return { kind: 'refused', code: 'import-compose-shape', text, hint: SHAPE_HINT }
@@ -157,17 +159,20 @@ export function interpolated({ lookUp, traceOf }: Scope, text: string): Written 
   }
   const standIn = findStandIn(text)
   if (standIn !== undefined) return { kind: 'refused', ...notAValue(standIn) }
-  const hint = result.kind === 'required' ? DOUBLE_IT : 'write $$ for a dollar sign'
+  const hint = result.kind === 'required' ? DOUBLE_IT : 'write $$ for a literal dollar sign'
   return { kind: 'refused', code: 'import-compose-variable', text: refusalText(result), hint }
 }
 
-export const SET_IT = 'set it in the environment, or in .env beside the file, and import again'
+export const SET_IT = 'set the variable in the environment or in the .env next to the compose file, then import again'
 
-/** What is said of an unset variable. It never has the variable's name, which is mostly the rest of a password. */
-export const IS_UNSET = 'a $ in it is read as a variable that is set nowhere'
-const DOUBLE_IT = `write $$ where the dollar sign is a part of the value; where a variable is meant, ${SET_IT}`
 /**
- * The hint for a dollar sign in an env file. Doubling it would not do: other readers take `$$` for two signs, or for a
- * number.
+ * The message for an unset variable. It omits the variable's name, which is usually the part of a password that follows
+ * a `$`.
  */
-export const QUOTE_IT: string = `write the value in single quotes where the dollar sign is a part of it; where a variable is meant, ${SET_IT}`
+export const IS_UNSET = 'a $ in the value refers to a variable that is not set'
+const DOUBLE_IT = `write $$ if the dollar sign is literal; otherwise ${SET_IT}`
+/**
+ * The hint for a dollar sign in an env file. It does not suggest `$$`, because other programs read `$$` as two dollar
+ * signs or as a process ID.
+ */
+export const QUOTE_IT: string = `put the value in single quotes if the dollar sign is literal; otherwise ${SET_IT}`

@@ -1,4 +1,4 @@
-/** Finds the version of Airflow that services run: in the Dockerfile of their image, else in the tag of the image. */
+/** Detects the Airflow version of each service from its Dockerfile, or else from its image tag. */
 import { dirname } from 'node:path'
 import { imageVersion } from '../detected-version.ts'
 import type { DetectedVersion } from '../found.ts'
@@ -7,14 +7,17 @@ import { dockerfileVersions } from './dockerfile-versions.ts'
 import type { Service } from './service.ts'
 import { settingsOf, whereIs } from './setting.ts'
 
-/** `dockerfiles`: Dockerfiles that the call names. One that a service builds is not read a second time. */
+/**
+ * Returns the versions found in the services and in `dockerfiles`, the Dockerfiles from the command line. A Dockerfile
+ * that a service builds is read only once.
+ */
 export function versionsOf(
   services: Iterable<Service>,
   dockerfiles: readonly TextFile[],
   files: TextFiles,
 ): DetectedVersion[] {
   const built = new Set<string>()
-  const said = [...services].flatMap(({ image, build, args }): DetectedVersion[] => {
+  const fromServices = [...services].flatMap(({ image, build, args }): DetectedVersion[] => {
     const file = build === undefined ? undefined : files.read(build.dockerfile, build.context)
     if (build !== undefined && file !== undefined) {
       built.add(file.path)
@@ -32,5 +35,5 @@ export function versionsOf(
   const alone = dockerfiles
     .filter(({ path }) => !built.has(path))
     .flatMap((file) => dockerfileVersions(file, { context: dirname(file.path), args: new Map(), files }))
-  return [...said, ...alone]
+  return [...fromServices, ...alone]
 }

@@ -1,17 +1,14 @@
-/**
- * One service of a compose project, and how docker compose merges several definitions of a service: one is laid over
- * another. Pure.
- */
+/** The model of a compose service, and docker compose's rules for merging several definitions of one service. Pure. */
 import { isAbsolute, relative, resolve } from 'node:path'
 import type { YamlNode } from '../located-tree.ts'
 import { layOver, type Layer, NO_LAYER, type Spot, withoutTags } from './setting.ts'
 
 export interface EnvFileUse {
   readonly path: string
-  /** The folder that `path` begins at. */
+  /** The folder that `path` is relative to. */
   readonly folder: string
   readonly isRequired: boolean
-  /** The format `raw`: `NAME=value` to the end of the line, without quotes, and no variable is filled in. */
+  /** Whether the file has `format: raw`: each value is the rest of its line, with no quoting or interpolation. */
   readonly isRaw: boolean
   readonly spot: Spot
 }
@@ -21,7 +18,7 @@ export interface EnvFileLayer {
   readonly uses: readonly EnvFileUse[]
 }
 
-/** `command` or `entrypoint`. */
+/** The `command` or `entrypoint` of a service. */
 export interface Command {
   readonly node: YamlNode
   readonly spot: Spot
@@ -29,46 +26,46 @@ export interface Command {
 
 export interface Extends {
   readonly service: string
-  /** Undefined: in the same file. */
+  /** The file that defines the base service. Undefined means the same file. */
   readonly file: string | undefined
   readonly spot: Spot
 }
 
-/** What its image is built from. */
+/** The `build` section of a service. */
 export interface Build {
-  /** Absolute. */
+  /** The absolute path of the build context. */
   readonly context: string
-  /** Path from `context`. */
+  /** The path of the Dockerfile, relative to `context`. */
   readonly dockerfile: string
 }
 
-/** A file or folder of the host in a container. */
+/** A bind mount of a host file or folder. */
 export interface Mount {
-  /** Absolute. */
+  /** The absolute path on the host. */
   readonly source: string
   readonly target: string
 }
 
 export interface PublishedPort {
-  /** The host's address. Empty for all of them. */
+  /** The host address to bind to. Empty means all addresses. */
   readonly address: string
   readonly published: number
   readonly target: number
 }
 
 export interface Service {
-  /** `!override` or `!reset`: nothing of an earlier definition stays. */
+  /** Whether the service is tagged `!override` or `!reset`, which discards its earlier definitions. */
   readonly isFresh: boolean
   readonly image: { readonly text: string; readonly spot: Spot } | undefined
   readonly build: Build | undefined
   readonly environment: Layer
   readonly args: Layer
-  /** `post_start` and its like have an environment of their own. */
+  /** The environments of lifecycle hooks such as `post_start`. */
   readonly hooks: readonly Layer[]
   readonly envFiles: EnvFileLayer
   readonly commands: ReadonlyMap<string, Command>
   readonly base: Extends | undefined
-  /** The service runs when one of these profiles is asked for; with none it always runs. */
+  /** The service runs only if one of these profiles is active. If the list is empty, it always runs. */
   readonly profiles: readonly string[]
   readonly mounts: readonly Mount[]
   readonly ports: readonly PublishedPort[]
@@ -110,9 +107,8 @@ export function layService(below: Service, top: Service): Service {
 }
 
 /**
- * Lays a service over the one that it extends, or over the definition that an included file has of it. The tags of the
- * service below (`!override`, `!reset`) do not count any more. `!override` of a whole service only concerns earlier
- * files.
+ * Merges a service over its base service, or over its definition in an included file. The `!override` and `!reset` tags
+ * of `below` are ignored. An `!override` on the whole of `top` applies only to earlier files, not to `below`.
  */
 export function extendService(below: Service, top: Service): Service {
   const { isFresh } = top
@@ -138,8 +134,8 @@ export function untagged(service: Service): Service {
 }
 
 /**
- * The service as another file sees it that extends or includes it: without its tags, which only concern its own file,
- * and with paths of env files that begin at `folder`, because compose compares them in this form.
+ * Prepares a service for use by a file that extends or includes it. Removes its tags, which apply only in its own file,
+ * and makes its env file paths relative to `folder`, because compose compares paths in that form.
  */
 export function seenFrom(folder: string, service: Service): Service {
   const { uses } = service.envFiles
@@ -150,7 +146,7 @@ export function seenFrom(folder: string, service: Service): Service {
   return { ...untagged(service), envFiles: { isFresh: false, uses: distinctUses(seen) } }
 }
 
-/** Keeps each path once: its last use, at the position of the first. */
+/** Removes duplicate paths. The last use of a path wins, but takes the position of the first. */
 export function distinctUses(uses: readonly EnvFileUse[]): EnvFileUse[] {
   return [...new Map(uses.map((use) => [use.path, use])).values()]
 }

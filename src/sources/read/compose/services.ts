@@ -1,6 +1,6 @@
 /**
- * Lists the services of compose files: whether each may run Airflow, and which places set the variables that its
- * containers get. A clean-up asks this before it removes a variable, because another program may read it.
+ * Lists the services of compose files, with whether each may run Airflow and where its environment variables are set.
+ * Clean-up checks this list before it removes a variable, because a program other than Airflow may read the variable.
  */
 import { dirname } from 'node:path'
 import type { TextFile } from '../text-files.ts'
@@ -14,20 +14,23 @@ import type { Setting } from './setting.ts'
 
 export interface ServiceVariable {
   readonly name: string
-  /** Every place that sets it, even if another one hides it: absolute path and line. */
+  /** The absolute path and line of every definition of the variable, including overridden ones. */
   readonly places: readonly { readonly file: string; readonly line: number }[]
-  /** Variables of `.env` or of the environment that its value refers to. */
+  /** The variables from `.env` or the process environment that the value refers to. */
   readonly takes: readonly string[]
 }
 
 export interface ServiceReader {
   readonly name: string
-  /** False where it runs another program, which does not read what is meant for Airflow. */
+  /** False if the service runs another program, which does not read Airflow's configuration. */
   readonly mayRunAirflow: boolean
   readonly variables: readonly ServiceVariable[]
 }
 
-/** Takes the same files as `readCompose`, which says what is wrong with them. */
+/**
+ * Lists the services. Accepts the same files as `readCompose`, and leaves it to `readCompose` to report problems in
+ * them.
+ */
 export function readServices(given: readonly TextFile[], options: ComposeOptions): readonly ServiceReader[] {
   const files = given.filter(({ path }) => kindOf(path) === 'compose')
   const [first] = files
@@ -44,11 +47,11 @@ function variableOf({ name, written, spot, hides }: Setting): ServiceVariable {
   return { name, places, takes: written.kind === 'text' ? written.used : written.kind === 'bare' ? [name] : [] }
 }
 
-/** Commands of Airflow, which its image runs without the word `airflow` before them. */
+/** Matches an Airflow command. The Airflow image also accepts subcommands without the leading `airflow`. */
 export const AIRFLOW_COMMAND: RegExp =
   /\bairflow\b|^\W*(?:api-server|celery|dag-processor|db|scheduler|standalone|triggerer|webserver|worker)\b/
 
-/** An image that is built here, or that gets settings of Airflow, may well be one of Airflow's. */
+/** Checks whether a service could be running Airflow. A locally built image or any `AIRFLOW__` setting is enough. */
 function mayRunAirflow({ image, commands }: Service, settings: readonly Setting[]): boolean {
   if (image === undefined || /airflow|astro/i.test(image.text)) return true
   if (settings.some(({ name }) => name.startsWith('AIRFLOW__'))) return true

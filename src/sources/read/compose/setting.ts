@@ -1,8 +1,8 @@
 /**
- * A variable that one place sets for a container or a build (`Setting`), and how the settings of one place are laid
- * over those of another (`Layer`). Pure.
+ * `Setting` is one definition of a variable for a container or a build. `Layer` is a set of such definitions that can
+ * be merged over another set. Pure.
  *
- * Invariant: a setting remembers the places that it hides, so that no value is lost without a word.
+ * Invariant: a setting records the definitions that it overrides, so that no value is dropped silently.
  */
 import { sensitive, type Sensitive } from '../../../base/sensitive/index.ts'
 import type { Span } from '../located-tree.ts'
@@ -18,20 +18,20 @@ export type Written =
   | {
       readonly kind: 'text'
       readonly value: Sensitive<string>
-      /** Variables that it refers to, and whose value it got. */
+      /** The variables whose values were substituted into this value. */
       readonly used: readonly string[]
-      /** What to do about a variable in it that is set nowhere. Undefined where there is none. */
+      /** The hint to show if the value refers to an unset variable. Otherwise undefined. */
       readonly unset: string | undefined
-      /** Says that the value is handed on in another form than it is written. */
+      /** A note for the user if compose passes the value to the container in a different form than it is written. */
       readonly note: string | undefined
-      /** Absent where no variable was substituted. */
+      /** Where the substituted variables came from. Absent if none was substituted. */
       readonly trace?: Trace
     }
-  /** A name without a value, which takes what the environment has. */
+  /** A name without a value, which gets its value from the environment. */
   | { readonly kind: 'bare'; readonly value: Sensitive<string> | undefined }
   | { readonly kind: 'refused'; readonly code: RefusedCode; readonly text: string; readonly hint: string }
 
-/** A text that refers to no variable. */
+/** Creates a literal value that refers to no variables. */
 export function plainText(text: string): Extract<Written, { kind: 'text' }> {
   return { kind: 'text', value: sensitive(text), used: [], unset: undefined, note: undefined }
 }
@@ -47,32 +47,37 @@ export interface Setting {
   readonly name: string
   readonly written: Written
   readonly spot: Spot
-  /** Where a variable of the project comes from: `.env:3`; undefined for the environment of the call. */
+  /**
+   * Returns where a project variable is set, such as `.env:3`, or undefined if it comes from the process environment.
+   */
   readonly whereOf: (variable: string) => string | undefined
-  /** Earlier places that set it too, and lose. */
+  /** The locations of the earlier definitions that this setting overrides. */
   readonly hides: readonly Spot[]
 }
 
-/** What a Dockerfile or devcontainer.json sets. `name` is for people. */
+/** The settings of a Dockerfile or devcontainer.json, in groups. `name` is the group's display name. */
 export interface SettingGroups {
   readonly groups: readonly { readonly name: string; readonly settings: readonly Setting[] }[]
   readonly findings: readonly Finding[]
 }
 
-/** `gone`: removed by `!reset`. */
+/** Settings by name. `gone` marks a setting that `!reset` removed. */
 export type Settings = ReadonlyMap<string, Setting | 'gone'>
 
 export interface Layer {
-  /** `!override` or `!reset`: nothing of an earlier layer stays. */
+  /** Whether the layer is tagged `!override` or `!reset`, which discards all earlier layers. */
   readonly isFresh: boolean
   readonly settings: Settings
-  /** Whether it comes from a list or from several layers. Compose cannot `!reset` a single entry of such a layer. */
+  /**
+   * Whether the layer was written as a list or merged from several layers. Compose cannot `!reset` a single variable in
+   * such a layer.
+   */
   readonly isListed: boolean
 }
 
 export const NO_LAYER: Layer = { isFresh: false, settings: new Map(), isListed: false }
 
-/** Lays `top` over `below`. Each name keeps the position of its first setting. */
+/** Merges `top` over `below`. Each name keeps the position of its first definition. */
 export function layOver(below: Layer, top: Layer): Layer {
   if (top.isFresh) return top
   if (below.settings.size === 0) return { ...top, isFresh: below.isFresh }
@@ -85,7 +90,7 @@ export function layOver(below: Layer, top: Layer): Layer {
   return { isFresh: below.isFresh, settings, isListed: true }
 }
 
-/** The settings that are left after `!override` and `!reset`, without these tags. */
+/** Returns the layer with its `!override` and `!reset` tags removed, along with the settings that `!reset` deleted. */
 export function withoutTags(layer: Layer): Layer {
   const settings = new Map(settingsOf(layer).map((setting) => [setting.name, setting]))
   return { ...layer, isFresh: false, settings }
@@ -96,7 +101,9 @@ function hiding(below: Setting | 'gone' | undefined, top: Setting): Setting {
   return { ...top, hides: [...below.hides, below.spot, ...top.hides] }
 }
 
-/** Two settings have one place where a service extends another one that has the same YAML anchor. */
+/**
+ * Checks whether two locations are equal, which happens when a service and its base service use the same YAML anchor.
+ */
 function isSamePlace(a: Spot, b: Spot): boolean {
   return a.file.path === b.file.path && a.line === b.line && a.column === b.column
 }
@@ -105,7 +112,7 @@ export function settingsOf({ settings }: Layer): readonly Setting[] {
   return [...settings.values()].filter((setting) => setting !== 'gone')
 }
 
-/** `docker-compose.yml:14:7` */
+/** Formats a location, for example `docker-compose.yml:14:7`. */
 export function whereIs({ file, line, column }: Spot): string {
   return `${file.shown}:${line}:${column}`
 }

@@ -1,11 +1,11 @@
-/** Splits one line of an `.env` file into its parts, so that `dialects.ts` can read it as other programs do. */
+/** Splits one line of a `.env` file into its parts, so that `dialects.ts` can parse it as other programs would. */
 
 export interface Assignment {
   readonly name: string
   readonly isNameQuoted: boolean
-  /** Whether there are blanks around the equals sign. */
+  /** Whether there are spaces around the equals sign. */
   readonly hasBlanks: boolean
-  /** From the first character of the value to the end of its last line, comment and all. */
+  /** The text from the first character of the value to the end of its last line, including any comment. */
   readonly rest: string
   readonly quote: '"' | "'" | undefined
 }
@@ -13,7 +13,7 @@ export interface Assignment {
 const HEAD =
   /^\s*(?:export[^\S\r\n]+)?(?:'(?<quoted>[^']+)'|(?<bare>[^\s=#]+))(?<before>[^\S\r\n]*)=(?<after>[^\S\r\n]*)/
 
-/** Undefined for a text that is no assignment, which python-dotenv would not have read. */
+/** Splits an assignment. Returns undefined if `written` is not an assignment that python-dotenv would accept. */
 export function assignmentOf(written: string): Assignment | undefined {
   const head = HEAD.exec(written)
   const quoted = head?.groups?.['quoted']

@@ -1,9 +1,9 @@
 /**
- * Notes where other programs get another value from a line of an `.env` file than python-dotenv does. The `.env` of a
- * hub is also read by Docker Compose (`env_file`), a shell (`set -a; . ./.env`) and Node, and each treats quotes in its
- * own way. This file applies the rules of each, and a note says why the value differs. Pure; nothing is run.
+ * Detects lines of a `.env` file that other programs parse differently from python-dotenv. A hub's `.env` may also be
+ * read by Docker Compose (`env_file`), a shell (`set -a; . ./.env`) and Node, and each has its own quoting rules. This
+ * module applies those rules and returns notes that explain why the value differs. Pure; nothing is run.
  *
- * Invariant: notes are fixed texts, and hold no piece of the value.
+ * Invariant: notes are fixed strings and never contain any part of the value.
  */
 import { parseDotenv } from '../../../hub/index.ts'
 import { parseEnvFile } from '../compose/env-file.ts'
@@ -12,12 +12,15 @@ import { type Assignment, assignmentOf } from './assignment.ts'
 import { nodeValue } from './node-reader.ts'
 import { shellReading } from './shell-reader.ts'
 
-/** Longer assignments are not compared, because people do not write such values by hand. */
+/** Longer assignments are not compared, because values that long are not written by hand. */
 const MAX_LENGTH = 64 * 1024
-/** A variable that python-dotenv, Compose and a shell replace by the same value. Which value does not matter here. */
+/** Matches a variable reference that python-dotenv, Compose and a shell all expand in the same way. */
 const REFERENCE = /\$\{[A-Za-z_]\w*(?::-[\w.,@:/ -]*)?\}/g
 
-/** `written`: the lines of one assignment. */
+/**
+ * Returns a note for each program that would parse an assignment differently. `written` is the assignment's source
+ * text.
+ */
 export function dialectNotes(written: string): Note[] {
   const own = assignmentOf(written)
   if (own === undefined || written.length > MAX_LENGTH) return []
@@ -35,9 +38,9 @@ export function dialectNotes(written: string): Note[] {
 }
 
 const NOTHING = { get: (): undefined => undefined }
-const SINGLE = 'python-dotenv also replaces ${NAME} within single quotes; Plenum keeps the text as it is written'
+const SINGLE = 'python-dotenv expands ${NAME} even inside single quotes, but Plenum imports the text as written'
 
-/** The value that python-dotenv reads, under a name that every reader takes. */
+/** Returns the value as python-dotenv parses it. Uses the name `K`, which every parser accepts. */
 function pythonValue({ rest }: Assignment): string | undefined {
   return parseDotenv(`K=${rest}`, NOTHING).values.get('K')?.value.reveal()
 }
@@ -47,31 +50,31 @@ function composeNote(assignment: Assignment, text: string): string | undefined {
   if (isNameQuoted || !/^[\p{L}\p{N}_.\-[\]]+$/u.test(name)) return COMPOSE_REFUSES
   const value = parseEnvFile(`K=${rest}`, NOTHING.get).values.get('K')?.value.reveal()
   if (value === text) return undefined
-  if (quote !== "'" && rest.includes('$$')) return 'Docker Compose makes one $ of $$'
-  if (quote !== "'" && /\$[A-Za-z_]/.test(rest)) return 'Docker Compose also replaces $NAME without braces'
+  if (quote !== "'" && rest.includes('$$')) return 'Docker Compose turns $$ into a single $'
+  if (quote !== "'" && /\$[A-Za-z_]/.test(rest)) return 'Docker Compose also expands $NAME without braces'
   if (value === undefined) return COMPOSE_REFUSES
-  if (quote === "'") return 'Docker Compose keeps \\\\ within single quotes as it is written'
-  if (quote === '"') return 'Docker Compose reads other escapes within double quotes'
-  return 'Docker Compose reads another value, and begins a comment at " #" alone'
+  if (quote === "'") return 'Docker Compose does not unescape \\\\ inside single quotes'
+  if (quote === '"') return 'Docker Compose handles escapes inside double quotes differently'
+  return 'Docker Compose reads a different value, because only " #" starts a comment in Compose'
 }
 
-const COMPOSE_REFUSES = 'Docker Compose refuses the whole file because of this line'
+const COMPOSE_REFUSES = 'Docker Compose rejects the whole file because of this line'
 
 function shellNote(assignment: Assignment, text: string): string | undefined {
   const reading = shellReading(assignment)
   if (reading.kind === 'other') return `a shell ${reading.text}`
   if (reading.text === text) return undefined
-  if (assignment.quote === undefined) return 'a shell interprets the quotes and backslashes in it'
-  return 'a shell reads other escapes within quotes'
+  if (assignment.quote === undefined) return 'a shell would interpret the quotes and backslashes in the value'
+  return 'a shell would handle escapes inside quotes differently'
 }
 
 function nodeNote({ isNameQuoted, rest, quote }: Assignment, text: string, hasReference: boolean): string | undefined {
-  if (isNameQuoted) return 'Node reads the quotes as a part of the name'
+  if (isNameQuoted) return 'Node treats the quotes as part of the name'
   const value = nodeValue(rest)
   if (value === text) return hasReference ? NODE_REFERENCE : undefined
-  if (quote !== undefined) return 'Node reads other escapes within quotes'
-  if (rest.startsWith('`')) return 'Node reads backticks as quotes'
-  return 'Node cuts the value at the #'
+  if (quote !== undefined) return 'Node handles escapes inside quotes differently'
+  if (rest.startsWith('`')) return 'Node treats backticks as quotes'
+  return 'Node treats the # and the rest of the value as a comment'
 }
 
-const NODE_REFERENCE = 'Node does not replace ${NAME}'
+const NODE_REFERENCE = 'Node does not expand ${NAME}'

@@ -1,12 +1,12 @@
 /**
- * `plenum import env-file`: `.env` files as python-dotenv reads them (`hub/dotenv.ts`), each name as Airflow or the
- * project's own code would get it. Nothing is executed.
+ * `plenum import env-file`: parses `.env` files as python-dotenv does (see `hub/dotenv.ts`), so each variable has the
+ * value that Airflow or the project's own code would see. Nothing is executed.
  *
- * Invariant: each name of a file gives one object, the last of several. Every line that is no assignment, or not UTF-8,
- * is a finding with its number, and a value that has such a line is not imported.
+ * Invariant: each name in a file produces one entry, from its last assignment. A line that is not an assignment or not
+ * valid UTF-8 is reported with its line number, and a value that includes such a line is not imported.
  *
- * Where Docker Compose, a shell or Node would read another value, a note says so: a hub is often started with one of
- * them and developed with another.
+ * If Docker Compose, a shell or Node would read a different value, the entry gets a note, because a hub is often
+ * deployed with one of these tools and developed with another.
  */
 import { type Dotenv, type DotenvValue, type EnvSource, parseDotenv } from '../../../hub/index.ts'
 import { environmentObject } from '../environment-object.ts'
@@ -36,17 +36,17 @@ function readFile(file: TextFile, env: EnvSource): FileContent {
   const traces = tracesOf(parsed)
   let settings = 0
   for (const [name, value] of parsed.values) {
-    // The metadata that SOPS appends to a file.
+    // Skip the metadata that SOPS appends to the file.
     if (name.startsWith('sops_') && parsed.values.has('sops_mac')) continue
     const { line, lastLine } = value
     if (badLines.some((bad) => bad >= line && bad <= lastLine)) {
-      findings.push(badLine(file, line, name, 'its value has a line that is not UTF-8; it is not imported'))
+      findings.push(badLine(file, line, name, 'the value is not imported, because one of its lines is not valid UTF-8'))
       continue
     }
     if (name.includes('\0')) {
       findings.push({
         ...badLine(file, line, undefined, UTF16_LINE),
-        hint: 'write it again, and save the file as UTF-8',
+        hint: 'retype the line and save the file as UTF-8',
       })
       continue
     }
@@ -77,7 +77,7 @@ function tracesOf({ values }: Dotenv): ReadonlyMap<string, Trace> {
   const traces = new Map<string, Trace>()
   for (const [name, { references }] of [...values].toSorted(([, a], [, b]) => a.line - b.line)) {
     const parts = references.flatMap(({ name: used, from, isEmpty }): Trace[] => [
-      // A variable that is set nowhere is not named: it may be a piece of a password.
+      // Do not record the name of an unset variable, because it may be part of a password.
       { fromShell: from === 'environment' || from === 'default' ? [used] : [], hasEmpty: isEmpty },
       (from === 'file' ? traces.get(used) : undefined) ?? NO_TRACE,
     ])
@@ -86,8 +86,8 @@ function tracesOf({ values }: Dotenv): ReadonlyMap<string, Trace> {
   return traces
 }
 
-const UTF16_LINE = 'this line looks like UTF-16, which >> of Windows PowerShell appends, and is skipped'
-const NOT_UTF8 = 'this line is not UTF-8 and is skipped'
+const UTF16_LINE = 'line skipped: it looks like UTF-16, which Windows PowerShell writes when appending with >>'
+const NOT_UTF8 = 'line skipped: not valid UTF-8'
 
 function problems(file: TextFile, { problems: all, bare }: Dotenv): Finding[] {
   const without = 'this line has no equals sign and sets nothing'
@@ -105,30 +105,33 @@ function originOf(file: TextFile, name: string, { line, lastLine }: DotenvValue)
 function notesOf({ shown }: TextFile, { earlier, references }: DotenvValue, written: string): Note[] {
   const notes: Note[] = []
   if (earlier.length > 0) {
-    notes.push({ kind: 'dialect', text: `${shown} also sets it in line ${earlier.join(', ')}; the last one wins` })
+    notes.push({
+      kind: 'dialect',
+      text: `also set in ${shown} on line ${earlier.join(', ')}; the last definition wins`,
+    })
   }
   const taken = references.filter(({ from }) => from === 'environment').map(({ name }) => name)
   if (taken.length > 0) {
     const names = [...new Set(taken)].join(', ')
-    notes.push({ kind: 'dialect', text: `it holds what the environment of this command has for ${names}` })
+    notes.push({ kind: 'dialect', text: `the value contains ${names} from the environment of this command` })
   }
-  // What is set nowhere is not named: it may be a piece of the value.
+  // The note omits the names of unset variables, because they may be part of the secret.
   if (references.some(({ from }) => from === 'nowhere')) notes.push({ kind: 'dialect', text: NOWHERE })
   return [...notes, ...dialectNotes(written)]
 }
 
 const NOWHERE =
-  'a ${…} in it is read as a variable that is set nowhere, and became nothing; in single quotes it is kept as it is written'
+  'a ${…} in the value refers to an unset variable and was replaced with an empty string; use single quotes to keep it as written'
 
 function factsOf({ shown }: TextFile, settings: number, isCrlf: boolean): string[] {
   return [
-    ...(settings === 0 ? [] : [`${settings} settings of Airflow itself, left out`]),
-    ...(isCrlf ? [`the lines of ${shown} end in CR LF, which a shell reads as a part of each value`] : []),
+    ...(settings === 0 ? [] : [`${settings} Airflow settings skipped`]),
+    ...(isCrlf ? [`${shown} has CRLF line endings, so a shell would add a carriage return to each value`] : []),
   ]
 }
 
 function badLine({ shown }: TextFile, line: number, name: string | undefined, text: string): Finding {
   const hint =
-    text === NOT_UTF8 ? 'save the file as UTF-8' : 'a line is KEY=value, or a comment that begins with #; quotes close'
+    text === NOT_UTF8 ? 'save the file as UTF-8' : 'write KEY=value and close any quotes, or start a comment with #'
   return { severity: 'error', code: 'import-bad-line', where: `${shown}:${line}`, id: name, text, hint }
 }

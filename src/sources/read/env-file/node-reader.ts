@@ -1,10 +1,12 @@
 /**
- * Reads one value of an `.env` file as Node does (`--env-file`, `util.parseEnv` of 20 to 24). A quoted value, also one
- * in backticks, ends at the next quote of its kind, even after a backslash. In double quotes only `\n` is an escape.
- * Outside of quotes a `#` begins a comment, with or without a blank before it. `${NAME}` stays as it is.
+ * Parses one value of a `.env` file as Node 20 to 24 does (`--env-file`, `util.parseEnv`). A value in quotes or
+ * backticks ends at the next matching quote, even if a backslash precedes it. Inside double quotes, `\n` is the only
+ * escape. Outside quotes, `#` starts a comment, with or without a space before it. `${NAME}` is not expanded.
  */
 
-/** `rest`: from the first character of the value on, with a line end behind it. */
+/**
+ * Returns the value as Node parses it. `rest` is the text from the first character of the value to the end of its line.
+ */
 export function nodeValue(rest: string): string {
   const quote = rest.charAt(0)
   if (!['"', "'", '`'].includes(quote)) return unquoted(rest)

@@ -1,16 +1,18 @@
 /**
- * Reads one assignment of an `.env` file as a POSIX shell does (`set -a; . ./.env`), without running anything. Where
- * the shell would run a command or fill in a variable, the result says so instead of giving a value.
+ * Parses one assignment of a `.env` file as a POSIX shell would (`set -a; . ./.env`), without running anything. If the
+ * shell would run a command or expand a variable, the result describes that instead of giving a value.
  */
 import type { Assignment } from './assignment.ts'
 
 export type ShellReading =
   | { readonly kind: 'value'; readonly text: string }
-  /** What the shell does instead: the rest of a sentence that begins with "a shell". */
+  /**
+   * The shell would not assign a literal value. `text` says why, and completes a sentence that starts with "a shell".
+   */
   | { readonly kind: 'other'; readonly text: string }
 
 export function shellReading({ name, isNameQuoted, hasBlanks, rest }: Assignment): ShellReading {
-  if (isNameQuoted || !/^[A-Za-z_]\w*$/.test(name)) return other('has no variable of this name')
+  if (isNameQuoted || !/^[A-Za-z_]\w*$/.test(name)) return other('does not allow this variable name')
   if (hasBlanks) return other('does not allow spaces around the equals sign')
   return new Word(rest).read()
 }
@@ -19,11 +21,11 @@ function other(text: string): ShellReading {
   return { kind: 'other', text }
 }
 
-const RUNS = other('would run the command in it')
-const PUTS_IN = other('also replaces $NAME without braces')
-const UNCLOSED = other('finds no end of a quote')
+const RUNS = other('would run the command in the value')
+const PUTS_IN = other('also expands $NAME without braces')
+const UNCLOSED = other('would report an unclosed quote')
 
-/** Reads to the first blank outside of quotes. */
+/** Parses a shell word, up to the first whitespace outside quotes. */
 class Word {
   readonly #rest: string
   #at = 0
@@ -34,7 +36,7 @@ class Word {
   }
 
   read(): ShellReading {
-    if (this.#rest.startsWith('~')) return other('replaces ~ with the home folder')
+    if (this.#rest.startsWith('~')) return other('would expand ~ to the home folder')
     while (this.#at < this.#rest.length) {
       const sign = this.#rest.charAt(this.#at)
       if (/\s/.test(sign)) return this.#end()
@@ -44,11 +46,13 @@ class Word {
     return { kind: 'value', text: this.#text }
   }
 
-  /** After the value only a comment may follow. The shell takes anything else for a command. */
+  /**
+   * Checks the text after the value. Only a comment may follow, because the shell would run anything else as a command.
+   */
   #end(): ShellReading {
     const behind = this.#rest.slice(this.#at).trimStart()
     if (behind === '' || /^#[^\n]*$/.test(behind)) return { kind: 'value', text: this.#text }
-    return other('reads only the first word of it, and runs the rest as a command')
+    return other('would use only the first word as the value and run the rest as a command')
   }
 
   #single(): ShellReading | undefined {
@@ -76,7 +80,7 @@ class Word {
     return UNCLOSED
   }
 
-  /** In double quotes a backslash escapes only these characters, and stays before any other. */
+  /** Handles a backslash inside double quotes. It escapes only a few characters, and is literal before any other. */
   #escapeInQuotes(): void {
     const next = this.#rest.charAt(this.#at + 1)
     if (!'$`"\\\n'.includes(next)) {
@@ -88,7 +92,7 @@ class Word {
   }
 
   #bare(sign: string): ShellReading | undefined {
-    if (/[;&|<>()]/.test(sign)) return other(`ends it before the first "${sign}"`)
+    if (/[;&|<>()]/.test(sign)) return other(`would end the value at the first "${sign}"`)
     const stop = this.#special(sign)
     if (stop !== undefined) return stop
     const isEscape = sign === '\\'

@@ -1,17 +1,21 @@
 /**
- * Decides between the two readings of a line of a SOPS dotenv file. `sops exec-env` passes everything after `=`, with a
- * newline for `\n`. Others decrypt the file to a `.env`, where quotes, comments and `${NAME}` have a meaning. Pure.
+ * Chooses between the two ways to parse a line of a SOPS dotenv file. `sops exec-env` passes everything after `=`
+ * literally, except that `\n` becomes a newline. If the file is decrypted to a `.env` file instead, quotes, comments
+ * and `${NAME}` are interpreted. Pure.
  */
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Origin } from '../found.ts'
 
 export interface SopsDifference {
-  /** Undefined if the reading as a `.env` file is kept. */
+  /** The value that `sops exec-env` passes, or undefined if the `.env` value should be imported instead. */
   readonly value: Sensitive<string> | undefined
   readonly finding: Finding
 }
 
-/** Undefined if both readings agree. Quotes show that the line is meant for a `.env` file. */
+/**
+ * Compares the two ways to parse a line, and returns undefined if they agree. A quoted value is assumed to be meant for
+ * a `.env` file.
+ */
 export function sopsDifference(
   name: string,
   inDotenv: Sensitive<string>,
@@ -28,10 +32,10 @@ export function sopsDifference(
 }
 
 const QUOTED = {
-  text: 'imported without its quotes, as a .env file is read; `sops exec-env` keeps them',
-  hint: 'if the quotes are part of the value, correct it with `plenum set`',
+  text: 'imported without the quotes, as in a .env file, although `sops exec-env` would keep them',
+  hint: 'if the quotes are part of the value, fix the value with `plenum set`',
 }
 const UNQUOTED = {
-  text: 'imported as `sops exec-env` passes it; a decrypted .env file gives another value, because of " #", \\n, ${…} or spaces',
-  hint: 'if Airflow gets a decrypted .env file, import that: `sops decrypt FILE | plenum import env-file - --yes`',
+  text: 'imported as `sops exec-env` passes it; a decrypted .env file would give a different value because of " #", \\n, ${…} or spaces',
+  hint: 'if Airflow uses a decrypted .env file, import that file instead: `sops decrypt FILE | plenum import env-file - --yes`',
 }

@@ -1,4 +1,4 @@
-/** Collects every place where chart values give Airflow's secrets backend its keyword arguments. */
+/** Collects every definition of the secrets backend's keyword arguments in chart values. */
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { BackendArguments } from '../found.ts'
 import type { Given } from './container-variables.ts'
@@ -6,7 +6,10 @@ import type { Given } from './container-variables.ts'
 const KWARGS = 'AIRFLOW__SECRETS__BACKEND_KWARGS'
 const FOR_ALL_PODS = /^(?:airflow\.)?(?:env|extraEnv|secret)$/
 
-/** `options` are those of `config`, and `decided` the variables whose value the files have. */
+/**
+ * Returns all definitions of the backend's arguments. `options` are the options under `config`, and `decided` are the
+ * variables whose values were found in the files.
+ */
 export function backendArguments(
   options: ReadonlyMap<string, Sensitive<string>>,
   set: readonly Given[],
@@ -30,7 +33,7 @@ export function backendArguments(
     const text = options.get(name)
     return text === undefined || text.reveal() === '' ? [] : of(name, text)
   })
-  // A variable hides the options of `config`. Without either, the provider's defaults apply.
+  // An environment variable overrides the options under `config`. If neither is set, the provider's defaults apply.
   const [option = of(KWARGS, sensitive('{}'))] = configured
   return [...(forAll.length + keys.length > 0 ? [] : [option]), ...[...keys, ...variables].map(read)]
 }

@@ -1,4 +1,4 @@
-/** Decodes the values below `data` of a Kubernetes secret, which are base64. */
+/** Decodes the base64 values under `data` in a Kubernetes Secret. */
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Note } from '../found.ts'
 
@@ -8,24 +8,24 @@ export type Decoded =
 
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/
 
-/** Line breaks within the base64 are ignored, as Kubernetes does. */
+/** Decodes base64 to UTF-8 text. Like Kubernetes, it ignores line breaks in the input. */
 export function base64Text(written: string): Decoded {
   const text = written.replaceAll(/[\r\n]/g, '')
   if (text.length % 4 !== 0 || !BASE64.test(text)) {
-    const hint = 'encode it, or write it below stringData as it is'
-    return { kind: 'refused', text: 'its value is no base64, which Kubernetes refuses below data', hint }
+    const hint = 'encode the value as base64, or move it to stringData unencoded'
+    return { kind: 'refused', text: 'the value is not valid base64, which Kubernetes requires under data', hint }
   }
   const clear = utf8(Buffer.from(text, 'base64'))
   if (clear === undefined) {
-    const hint = 'Vault stores text: leave it out with --except, or store its base64 with `plenum add`'
-    return { kind: 'refused', text: 'its value is binary; it is not imported', hint }
+    const hint = 'Vault stores only text: skip the entry with --except, or store it as base64 with `plenum add`'
+    return { kind: 'refused', text: 'the value is binary, so it is not imported', hint }
   }
   return { kind: 'text', value: sensitive(clear), notes: clear.endsWith('\n') ? [LINE_BREAK] : [] }
 }
 
 const LINE_BREAK: Note = {
   kind: 'dialect',
-  text: 'the encoded text ends in a line break, which is imported too; echo without -n adds one',
+  text: 'the decoded value ends with a newline, which is imported too (echo adds one unless you pass -n)',
 }
 
 function utf8(bytes: Buffer): string | undefined {

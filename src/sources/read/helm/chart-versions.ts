@@ -1,13 +1,13 @@
 /**
- * Finds the version of Airflow that the values name: in `airflowVersion` and the image of the official chart, and in
- * `airflow.image` of the User-Community one.
+ * Detects the Airflow version in chart values: from `airflowVersion` and the image of the official chart, and from
+ * `airflow.image` of the User-Community chart.
  */
 import { imageVersion, versionIn } from '../detected-version.ts'
 import type { DetectedVersion } from '../found.ts'
 import { isNothing, type MergedMap, placedBelow } from './merge.ts'
 import { placedAt } from '../yaml-file.ts'
 
-/** Tag and repository; the first that is set counts, as in the charts' templates. */
+/** The keys that set each image's tag and repository. As in the charts' templates, the first key that is set wins. */
 const IMAGES: readonly (readonly [tags: readonly string[], repositories: readonly string[]])[] = [
   [
     ['images.airflow.tag', 'defaultAirflowTag'],

@@ -1,9 +1,9 @@
 /**
- * Collects every environment variable that the values give to a container: from `env` lists at the top and of
- * components, from `secret` and `extraEnv`, and from the secrets and config maps that the chart itself creates.
- * `decide.ts` then chooses between those of one name.
+ * Collects every environment variable that chart values pass to a container: from top-level and component `env` lists,
+ * from `secret` and `extraEnv`, and from the Secrets and ConfigMaps that the chart creates. `decide.ts` then chooses
+ * among variables with the same name.
  *
- * Invariant: each entry comes out once, or is a finding with its place.
+ * Invariant: each item is either returned once or reported as a finding with its location.
  */
 import { findStandIn } from '../../../airflow/detect/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -19,9 +19,9 @@ import { holdsTemplate, readNested, templateFinding } from './templates.ts'
 
 export type GivenValue =
   | { readonly kind: 'text'; readonly value: Sensitive<string>; readonly notes: readonly Note[] }
-  /** A key of a Kubernetes secret or config map, as the values name it. */
+  /** A reference to a key of a Kubernetes Secret or ConfigMap, as written in the values. */
   | { readonly kind: 'reference'; readonly holder: Holder; readonly key: string }
-  /** A key in a manifest that is not text. That is a finding only if something needs the key. */
+  /** A manifest key whose value cannot be decoded to text. The finding is reported only if the key is used. */
   | { readonly kind: 'unreadable'; readonly written: Sensitive<string>; readonly finding: Finding }
 
 export interface Holder {
@@ -31,26 +31,28 @@ export interface Holder {
 
 export interface Given {
   readonly name: string
-  /** `env`, `workers.env`, `extraSecrets.my-secret`. */
+  /** Where the variable is set in the values, such as `env`, `workers.env` or `extraSecrets.my-secret`. */
   readonly path: string
   readonly placed: Placed
   readonly value: GivenValue
-  /** The Secret or ConfigMap of which it is a key. */
+  /** The Secret or ConfigMap that contains this key, if any. */
   readonly holder?: Holder
 }
 
 export type Key = Given & { readonly holder: Holder }
 
 export interface GivenValues {
-  /** What env lists set. */
+  /** The variables that env lists set. */
   readonly set: readonly Given[]
-  /** What the chart's own secrets and config maps hold, with the holder's name as it is written. */
+  /**
+   * The keys of the Secrets and ConfigMaps that the chart creates. Their `holder` names are as written in the values.
+   */
   readonly held: readonly Key[]
-  /** Secrets and config maps of which a container gets every key. */
+  /** The Secrets and ConfigMaps whose keys are all passed to containers, through `extraEnvFrom`. */
   readonly taken: readonly { readonly holder: Holder; readonly prefix: string; readonly placed: Placed }[]
 }
 
-/** `prefix`: `airflow.` where the chart is a part of another one. */
+/** Collects the variables in merged chart values. `prefix` is `airflow.` if Airflow is a subchart. */
 export function givenValues(
   root: MergedMap,
   prefix: string,
@@ -71,10 +73,12 @@ export function givenValues(
   }
 }
 
-/** Keys below which no component's `env` is looked for. */
+/** The top-level keys that are not searched for a component's `env` list. */
 const NO_COMPONENTS: ReadonlySet<string> = new Set(['env', 'config', 'extraSecrets', 'extraConfigMaps', 'airflow'])
 
-/** `lenient` returns templates as they are written, and a key that is not text as `unreadable`. */
+/**
+ * In `lenient` mode, templates are returned as written and undecodable keys as `unreadable`, instead of being reported.
+ */
 type Strictness = 'strict' | 'lenient'
 
 export class VariableCollector {
@@ -88,19 +92,24 @@ export class VariableCollector {
     this.#findings = findings
   }
 
-  /** Reads `env` and `extraEnv`: name and value, or where the value comes from. */
+  /** Reads an `env` or `extraEnv` list, whose items have a name and either `value` or `valueFrom`. */
   envList(from: Placed | undefined, path: string, readBy: ReadBy): Given[] {
     return this.#items(from, path).flatMap((placed) => this.#envEntry(placed, path, readBy) ?? [])
   }
 
-  /** Reads `secret`: the name in the container, and where its value lies. */
+  /** Reads the `secret` list, which maps environment variable names to keys of Kubernetes Secrets. */
   secretList(from: Placed | undefined): Given[] {
     return this.#items(from, 'secret').flatMap((placed): Given[] => {
       const name = this.#name(placed, 'envName')
       const holder = this.#text(placed.node, 'secretName')
       if (name === undefined) return []
       if (holder === undefined || holder === '') {
-        this.#shape(placed, name, 'it has no secretName', 'name the Kubernetes secret, or remove the entry')
+        this.#shape(
+          placed,
+          name,
+          'the item has no secretName',
+          'set secretName to the name of the Kubernetes Secret, or remove the item',
+        )
         return []
       }
       const key = this.#text(placed.node, 'secretKey') ?? 'value'
@@ -108,7 +117,7 @@ export class VariableCollector {
     })
   }
 
-  /** Reads every `env` list below the top, also those of containers in lists. */
+  /** Reads every nested `env` list, including those in lists of containers. */
   components(root: MergedMap): Given[] {
     return [...root.entries].flatMap(([key, placed]) => (NO_COMPONENTS.has(key) ? [] : this.#below(placed, key)))
   }
@@ -129,7 +138,7 @@ export class VariableCollector {
     }
   }
 
-  /** Reads `extraSecrets` and `extraConfigMaps`: name -> data. */
+  /** Reads `extraSecrets` or `extraConfigMaps`, which map names to data. */
   held(from: Placed | undefined, kind: Holder['kind']): Key[] {
     if (from === undefined || isNothing(from.node)) return []
     const path = kind === 'secret' ? 'extraSecrets' : 'extraConfigMaps'
@@ -137,15 +146,15 @@ export class VariableCollector {
       this.#shape(
         from,
         `${this.#prefix}${path}`,
-        'it is no mapping',
-        'write the name of each as a key, with its data below',
+        'expected a mapping',
+        'use the name of each Secret or ConfigMap as a key, with its data nested under it',
       )
       return []
     }
     return [...from.node.entries].flatMap(([name, placed]) => {
       if (placed.node.kind !== 'map') {
         if (!isNothing(placed.node))
-          this.#shape(placed, name, `it is no mapping`, 'write "data" or "stringData" below it')
+          this.#shape(placed, name, 'expected a mapping', 'add "data" or "stringData" under the name')
         return []
       }
       return this.keys(placed.node, { kind, name }, `${path}.${name}`)
@@ -169,8 +178,8 @@ export class VariableCollector {
       this.#shape(
         from,
         `${this.#prefix}${path}`,
-        'it is no mapping of names to values',
-        'write KEY: value, a line for each',
+        'expected a mapping of names to values',
+        'write one KEY: value pair per line',
       )
       return []
     }
@@ -179,12 +188,13 @@ export class VariableCollector {
 
   #dataEntry(key: string, placed: Placed, path: string, isEncoded: boolean): Given | undefined {
     if (this.#isBroken(placed, key)) return undefined
-    if (holdsTemplate(key)) return this.#template(placed, undefined, 'its name holds a template')
+    if (holdsTemplate(key)) return this.#template(placed, undefined, 'the name contains a template')
     const { node } = placed
-    if (node.kind !== 'scalar') return this.#shape(placed, key, 'its value is a list or a mapping', 'write a text')
+    if (node.kind !== 'scalar')
+      return this.#shape(placed, key, 'the value is a list or a mapping', 'write the value as a string')
     if (this.#isStrict && holdsTemplate(node.text)) return this.#template(placed, key, HOLDS)
     const { text, notes } = scalarText(node, 'kubernetes')
-    // A placeholder that is not encoded is passed on as it is, to be refused for what it is.
+    // Do not decode a placeholder, so that it is later rejected as a placeholder rather than as invalid base64.
     if (!isEncoded || findStandIn(text) !== undefined || /^(?:\$\{|\{\{)/.test(text))
       return this.#given(key, path, placed, { kind: 'text', value: sensitive(text), notes })
     const decoded = base64Text(node.text)
@@ -205,7 +215,7 @@ export class VariableCollector {
     return undefined
   }
 
-  /** Reads `extraEnvFrom`: secrets and config maps as a whole. */
+  /** Reads `extraEnvFrom`, which passes all keys of a Secret or ConfigMap to containers. */
   envFrom(from: Placed | undefined): GivenValues['taken'] {
     return this.#items(from, 'extraEnvFrom').flatMap((placed) => {
       const secret = this.#holder(placed, 'secretRef', 'secret')
@@ -215,8 +225,8 @@ export class VariableCollector {
       this.#shape(
         placed,
         `${this.#prefix}extraEnvFrom`,
-        'it names neither a secret nor a config map',
-        'write secretRef with a name below',
+        'the item does not refer to a Secret or ConfigMap',
+        'add secretRef with a name under it',
       )
       return []
     })
@@ -234,13 +244,13 @@ export class VariableCollector {
     const from = placed.node.entries.get('valueFrom')
     if (from?.node.kind === 'map') {
       const reference = referenceOf(from.node)
-      // Without a reference it is a field of the pod itself, which is no secret.
+      // Any other `valueFrom` refers to a field of the pod, which is not a secret.
       return reference === undefined ? undefined : this.#given(name, path, placed, reference)
     }
     const value = placed.node.entries.get('value')
     if (value === undefined) return this.#given(name, path, placed, NOTHING)
     if (value.node.kind !== 'scalar')
-      return this.#shape(placed, name, 'its value is a list or a mapping', 'write a text')
+      return this.#shape(placed, name, 'the value is a list or a mapping', 'write the value as a string')
     if (this.#isStrict && holdsTemplate(value.node.text)) return this.#template(placed, name, HOLDS)
     const { text, notes } = scalarText(value.node, readBy)
     const reference = /^AIRFLOW_(?:CONN|VAR)_/.test(name) ? kubernetesReference(text) : undefined
@@ -251,37 +261,37 @@ export class VariableCollector {
     return this.#given(name, path, placed, { kind: 'text', value: sensitive(text), notes })
   }
 
-  /** Undefined, with a finding, where the entry gives no name. */
+  /** Returns the item's variable name. If it has no usable name, adds a finding and returns undefined. */
   #name(placed: Placed, key: string): string | undefined {
     const name = this.#text(placed.node, key)
     if (this.#isBroken(placed, name)) return undefined
     if (name === undefined || name === '')
-      return this.#shape(placed, undefined, `it has no ${key}`, 'name it, or remove it')
-    return holdsTemplate(name) ? this.#template(placed, undefined, 'its name holds a template') : name
+      return this.#shape(placed, undefined, `the item has no ${key}`, 'add a name, or remove the item')
+    return holdsTemplate(name) ? this.#template(placed, undefined, 'the name contains a template') : name
   }
 
   #text(node: Placed['node'], key: string): string | undefined {
     const value = node.kind === 'map' ? node.entries.get(key)?.node : undefined
-    // `N` and `on` are names here, whatever YAML takes them for.
+    // Use the raw text, because `N` and `on` are names here even though YAML parses them as booleans.
     return value?.kind === 'scalar' && !isNothing(value) ? value.text : undefined
   }
 
-  /** The entries of a list, or of a text that holds one. */
+  /** Returns the items of a list. The list may also be written as YAML inside a string. */
   #items(from: Placed | undefined, path: string): Placed[] {
     if (from === undefined) return []
     const list = this.#nested(from)
     if (list === undefined) return []
     if (list.kind !== 'list') {
-      this.#shape(from, `${this.#prefix}${path}`, 'it is no list', 'begin each entry with "-"')
+      this.#shape(from, `${this.#prefix}${path}`, 'expected a list', 'start each item with "-"')
       return []
     }
     return list.items.map((item) => placedItem(from.file, item))
   }
 
-  /** The node itself, or the YAML inside it where it is a text. Undefined where there is nothing. */
+  /** Returns the node, or the YAML parsed from it if it is a string. Returns undefined if it is empty or unreadable. */
   #nested(from: Placed): Placed['node'] | undefined {
     if (isNothing(from.node)) return undefined
-    // SOPS encrypts a block of YAML as one word.
+    // SOPS encrypts a whole block of YAML into one string without whitespace.
     const standIn = from.node.kind === 'scalar' && !/\s/.test(from.node.text) ? findStandIn(from.node.text) : undefined
     if (standIn !== undefined) {
       this.#findings.push(notAValueFinding(standIn, undefined, placedAt(from)))
@@ -315,7 +325,7 @@ export class VariableCollector {
   }
 }
 
-const HOLDS = 'its value holds a template, which is not executed'
+const HOLDS = 'the value contains a template, which Plenum does not render'
 const NOTHING: GivenValue = { kind: 'text', value: sensitive(''), notes: [] }
 
 function referenceOf({ entries }: MergedMap): GivenValue | undefined {

@@ -1,9 +1,10 @@
 /**
- * Decides between several places of the values that set one name: the value that tasks get is imported.
+ * Chooses among several definitions of one variable in chart values. The value that tasks get is the one that is
+ * imported.
  *
- * In a container the last setting of a name wins, in this order: secrets and config maps that are passed as a whole
- * (`extraEnvFrom`), `env`, `secret`, `extraEnv`, the component's own `env`. Tasks run in the workers, so the `env` of
- * any other component counts least here.
+ * In a container the last definition wins, in this order: Secrets and ConfigMaps from `extraEnvFrom`, `env`, `secret`,
+ * `extraEnv`, and the component's own `env`. Tasks run in the workers, so the `env` of any other component has the
+ * lowest priority here.
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Note } from '../found.ts'
@@ -16,13 +17,16 @@ export interface Decision {
   readonly given: Given
   readonly value: Sensitive<string>
   readonly notes: readonly Note[]
-  /** Every entry that sets the name, and the keys that these refer to. */
+  /** Every definition of the variable, plus the Secret and ConfigMap keys that the definitions refer to. */
   readonly parts: readonly Given[]
-  /** Why a clean-up cannot remove it. */
+  /** If clean-up cannot remove the variable automatically, the instructions to show to the user. */
   readonly obstacle: string | undefined
 }
 
-/** `outer` has the keys of manifests, which count only where something refers to them. They are added to `reached`. */
+/**
+ * Returns the winning value of each variable. `outer` contains the keys from manifests, which are used only if
+ * something refers to them. Every key that is referred to is added to `reached`.
+ */
 export function decide(
   { set, held, taken }: GivenValues,
   outer: readonly Key[],
@@ -45,7 +49,8 @@ export function decide(
   return [...byName.values()].flatMap((places) => {
     const won = winner(places, findings)
     if (won === undefined) return []
-    // A key that containers also get under its own name is another variable.
+    // Exclude keys that containers also get under their own name through `extraEnvFrom`, because those are separate
+    // variables.
     const behind = places.flatMap((one) => keyBehind.get(one) ?? []).filter((key) => !isGivenWhole(key))
     const parts = [...new Set([...places, ...behind])]
     const obstacles = [
@@ -57,16 +62,19 @@ export function decide(
   })
 }
 
-/** The paths of what is read from a manifest begin with it. */
+/** The prefix of the `path` of every variable that is read from a manifest. */
 export const MANIFEST = 'manifest '
 export const IN_MANIFEST =
-  'once Airflow reads Vault, remove the variable from its pods, then the key from its Secret; look into the history of a committed manifest too'
+  'once Airflow reads from Vault, remove the variable from the pods, then remove the key from the Secret; if the manifest is committed, check its history too'
 const DIFFERS =
-  'the values set it to different values, and Vault has only one: remove them when the other is not needed'
+  'the chart values define this variable with different values, but Vault stores only one; remove the definitions once you no longer need the other value'
 const UNREACHED =
-  'these values give its Secret or ConfigMap to no container: remove the key when you know that nothing else reads it'
+  'the chart values do not pass this Secret or ConfigMap to any container; remove the key once you are sure that nothing else reads it'
 
-/** Identifies a secret or config map. Blanks do not count, because people write `{{ .Release.Name }}` also without. */
+/**
+ * Returns an identifier for a Secret or ConfigMap. Whitespace is ignored, because `{{ .Release.Name }}` may be written
+ * with or without spaces.
+ */
 function nameOf({ kind, name }: Holder): string {
   return JSON.stringify([kind, name.replaceAll(/\s+/g, '')])
 }
@@ -77,7 +85,7 @@ export function keyOf(holder: Holder, key: string): string {
 
 interface Resolved {
   readonly given: Given
-  /** The entry of the chart's own secrets that it refers to. */
+  /** The Secret or ConfigMap key that the variable refers to, if the files define it. */
   readonly from?: Given | undefined
 }
 
@@ -87,7 +95,7 @@ function resolve(given: Given, keys: ReadonlyMap<string, Given>): Resolved {
   return from === undefined ? { given } : { given: { ...given, value: from.value }, from }
 }
 
-/** Findings for secrets that are imported as a whole and are not made by these values. */
+/** Returns a finding for each `extraEnvFrom` item whose Secret or ConfigMap is not defined in the files. */
 function outside(taken: GivenValues['taken'], made: ReadonlySet<string>): Finding[] {
   return taken
     .filter(({ holder }) => !made.has(nameOf(holder)))
@@ -95,7 +103,7 @@ function outside(taken: GivenValues['taken'], made: ReadonlySet<string>): Findin
       referenceFinding(
         placed,
         undefined,
-        `every key of the Kubernetes ${holder.kind} ${JSON.stringify(holder.name)} is given to the containers; its values are not in this file`,
+        `containers get every key of the Kubernetes ${holder.kind} ${JSON.stringify(holder.name)}, whose values are not in this file`,
       ),
     )
 }
@@ -107,7 +115,7 @@ function referenceFinding(placed: Placed, id: string | undefined, text: string):
     where: placedAt(placed),
     id,
     text,
-    hint: 'give the Secret too: `kubectl get secret NAME -o yaml | plenum import helm FILE -`',
+    hint: 'include the Secret in the import: `kubectl get secret NAME -o yaml | plenum import helm FILE -`',
   }
 }
 
@@ -120,25 +128,25 @@ function winner(all: readonly Given[], findings: Finding[]): Omit<Decision, 'par
   }
   const others = all.filter((one) => one !== given)
   const equal = others.filter((one) => isSame(one.value, given.value))
-  // Each team's workers have settings of their own.
+  // Do not warn about differing secrets backend settings, because each team's workers have their own.
   const isBackend = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/.test(given.name)
   for (const other of others.filter((one) => !isBackend && !equal.includes(one))) findings.push(differs(given, other))
   const { value } = given
   if (value.kind === 'reference') {
-    // A setting of Airflow itself is where it should be, and needs no finding.
+    // An Airflow setting belongs in a Kubernetes Secret, so it needs no finding.
     if (given.name.startsWith('AIRFLOW__')) return undefined
     const { kind, name } = value.holder
-    const text = `its value lies in the Kubernetes ${kind} ${JSON.stringify(name)}, and not in this file`
+    const text = `the value is stored in the Kubernetes ${kind} ${JSON.stringify(name)}, not in this file`
     findings.push(referenceFinding(given.placed, given.name, text))
     return undefined
   }
   const also = equal.map(
-    ({ placed }): Note => ({ kind: 'dialect', text: `it is also at ${placedAt(placed)}, with the same value` }),
+    ({ placed }): Note => ({ kind: 'dialect', text: `also set at ${placedAt(placed)} with the same value` }),
   )
   return { given, value: value.value, notes: [...value.notes, ...also] }
 }
 
-/** How much a place counts. The highest wins; of equal ones the last. */
+/** Returns the priority of a definition. The highest priority wins, and the last definition wins a tie. */
 function rank(path: string): number {
   const own = path.replace(/^airflow\./, '')
   if (/^workers\.(?:celery\.|kubernetes\.)?env$/.test(own)) return 5
@@ -162,7 +170,7 @@ function differs(given: Given, other: Given): Finding {
     code: 'import-helm-differs',
     where: placedAt(other.placed),
     id: given.name,
-    text: `${other.path} has another value for it than ${given.path} at ${placedAt(given.placed)}, which tasks get and which is imported`,
-    hint: 'if both are needed, give one of them another name: Vault has one value for a name',
+    text: `${other.path} sets a different value from ${given.path} at ${placedAt(given.placed)}; the latter is imported, because tasks use it`,
+    hint: 'if you need both values, rename one of the variables, because Vault stores one value per name',
   }
 }

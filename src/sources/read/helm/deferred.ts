@@ -1,8 +1,10 @@
-/** Finds placeholders that only have their meaning in chart values, where they are filled in during deployment. */
+/** Detects placeholders that are specific to chart values and are replaced during deployment. */
 import { ARGO_PLACEHOLDER, type StandIn } from '../../../airflow/detect/index.ts'
 import type { TextFile } from '../text-files.ts'
 
-/** The annotation with which the Argo CD Vault plugin also replaces the short form `<key>`. */
+/**
+ * Checks whether any file has the annotation that makes the Argo CD Vault plugin replace short `<key>` placeholders.
+ */
 export function hasArgoPath(files: readonly TextFile[]): boolean {
   return files.some(({ bytes }) => bytes.includes('avp.kubernetes.io/path'))
 }
@@ -16,7 +18,10 @@ const KUBERNETES_REFERENCE: StandIn = {
   hint: 'store the complete value with `plenum add`',
 }
 
-/** In an `env` list, Kubernetes replaces `$(NAME)` with another variable of the container. `$$` is an escape. */
+/**
+ * Detects a `$(NAME)` reference in an `env` value, which Kubernetes replaces with another variable of the container.
+ * `$$` escapes the reference.
+ */
 export function kubernetesReference(text: string): StandIn | undefined {
   return /\$\([A-Z_][A-Z\d_]*\)/.test(text.replaceAll('$$', '')) ? KUBERNETES_REFERENCE : undefined
 }

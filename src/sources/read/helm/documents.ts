@@ -1,4 +1,7 @@
-/** Sorts the documents of a file into chart values and Kubernetes manifests, and finds each inside the other. */
+/**
+ * Sorts the YAML documents of a file into chart values and Kubernetes manifests. Also finds values embedded in
+ * manifests, and manifests embedded in values.
+ */
 import type { Finding } from '../found.ts'
 import { notAValueFinding } from '../not-a-value.ts'
 import { findStandIn } from '../../../airflow/detect/index.ts'
@@ -7,7 +10,10 @@ import { allBelow, isNothing, type MergedMap, type Placed, placedBelow, placedNo
 import { readNested } from './templates.ts'
 
 export interface Documents {
-  /** Every document that is not a manifest, and the values of an Argo CD Application or a HelmRelease for Airflow. */
+  /**
+   * The documents that are not manifests, plus the values embedded in an Argo CD Application or HelmRelease for
+   * Airflow.
+   */
   readonly values: readonly (Placed & { readonly isRelease?: true })[]
   readonly manifests: readonly Placed[]
 }
@@ -27,7 +33,7 @@ export function sortDocuments(file: YamlFile, findings: Finding[]): Documents {
   ]
   const extras = values
     .flatMap((one) => EXTRA_MANIFESTS.flatMap((path) => allBelow(one, path)))
-    // Most are no Secret, so their templates are no finding.
+    // Discard findings about templates here, because most extra manifests are not Secrets.
     .flatMap((one) => parsed(one, [], true))
   return { values, manifests: [...objects, ...extras.filter(isManifest)] }
 }
@@ -46,7 +52,7 @@ function listed(object: Placed): Placed[] {
 
 const ARGO_SOURCES = ['spec.source', 'spec.sources.*', 'spec.template.spec.source', 'spec.template.spec.sources.*']
 
-/** By kind: where a chart is named, and where its values are below that. */
+/** For each manifest kind: the paths at which a chart is specified, and the relative paths of that chart's values. */
 const RELEASES: Readonly<Record<string, readonly [sources: readonly string[], values: readonly string[]]>> = {
   Application: [ARGO_SOURCES, ['helm.valuesObject', 'helm.values']],
   ApplicationSet: [ARGO_SOURCES, ['helm.valuesObject', 'helm.values']],
@@ -71,7 +77,7 @@ function releaseValues(object: Placed, findings: Finding[]): Placed[] {
     })
 }
 
-/** The node itself, or the YAML in it if it is a string. */
+/** Returns the node, or the YAML parsed from it if it is a string. */
 function parsed(placed: Placed, findings: Finding[], isExecuted: boolean): Placed[] {
   if (placed.node.kind !== 'scalar') return [placed]
   const node = readNested(placed.node, placed, findings, isExecuted)
@@ -83,7 +89,10 @@ export interface Root {
   readonly prefix: string
 }
 
-/** A chart that includes Airflow's chart has the values for it below `airflow`. So has the User-Community chart. */
+/**
+ * Returns the values and any values nested under `airflow`. Both a parent chart and the User-Community chart put
+ * Airflow's values under that key.
+ */
 export function rootsOf(root: MergedMap, prefix: string = ''): Root[] {
   const part = root.entries.get('airflow')?.node
   return [{ root, prefix }, ...(part?.kind === 'map' ? rootsOf(part, `${prefix}airflow.`) : [])]
@@ -112,12 +121,14 @@ const EITHER = ['fernetKey', 'webserverSecretKey', 'dags.gitSync', 'airflow.user
 const hasAny = (root: MergedMap, paths: readonly string[]): boolean =>
   paths.some((path) => placedBelow(root, path.split('.')) !== undefined)
 
-/** Whether these are values of Airflow's official chart, by their keys. */
+/** Checks whether the values have keys that are specific to Airflow's official chart. */
 export function isOfficialValues(root: MergedMap): boolean {
   return hasAny(root, OFFICIAL)
 }
 
-/** Whether these are values of one of Airflow's two charts, or of a chart that includes one. */
+/**
+ * Checks whether the values are for the official or the User-Community Airflow chart, or for a parent chart of either.
+ */
 export function isAirflowValues(values: MergedMap): boolean {
   return rootsOf(values).some(
     ({ root }) =>

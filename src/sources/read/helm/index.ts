@@ -1,11 +1,13 @@
 /**
- * `plenum import helm`: reads values files of Airflow's official chart and of the User-Community one, merged as Helm
- * merges them. It finds the environment variables that containers get (`env`, `secret`, `extraEnv`, `extraEnvFrom`,
- * `extraSecrets`, `extraConfigMaps` and the `env` of components), and the connections and variables that the second
- * chart writes into Airflow's database. Kubernetes manifests among the files add their Secrets and workloads.
+ * `plenum import helm`: reads values files of the official and the User-Community Airflow chart, and merges them as
+ * Helm does. It finds the environment variables that containers get (`env`, `secret`, `extraEnv`, `extraEnvFrom`,
+ * `extraSecrets`, `extraConfigMaps` and each component's `env`), and the connections and variables that the
+ * User-Community chart writes to Airflow's database. If the files include Kubernetes manifests, their Secrets and
+ * workloads are read too.
  *
- * Invariants: no template is executed. Each name gives one object; where components differ it has the value that tasks
- * get, and a finding says so. A value that is in a Kubernetes secret is a finding, unless the files have that secret.
+ * Invariants: templates are never rendered. Each name produces one entry. If components have different values, the
+ * entry gets the value that tasks use and a finding reports the difference. A value stored in a Kubernetes Secret is
+ * reported as a finding, unless the files include that Secret.
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { isUtf16 } from '../../../base/text/index.ts'
@@ -46,7 +48,7 @@ export function readHelm(files: readonly TextFile[]): Reading {
     const object = objectOf(decision)
     if (object.kind === 'found') found.push(object.found)
     else if (object.kind === 'setting') settings += 1
-    // A Secret is the right place for a setting.
+    // Do not warn about an Airflow setting that comes from a manifest, because a Secret is the right place for it.
     const isFine = object.kind === 'setting' && decision.obstacle === IN_MANIFEST
     if (object.kind !== 'found' && object.finding !== undefined && !isFine) findings.push(object.finding)
   }
@@ -71,7 +73,7 @@ export function readHelm(files: readonly TextFile[]): Reading {
   return {
     source: 'helm',
     label: files.map(({ shown }) => shown).join(', '),
-    facts: [...(settings === 0 ? [] : [`${settings} settings of Airflow itself, left out`]), ...rest.facts],
+    facts: [...(settings === 0 ? [] : [`${settings} Airflow settings skipped`]), ...rest.facts],
     versions,
     environment,
     backendArguments: kwargs,
@@ -96,12 +98,12 @@ function valuesOf([first, second]: readonly Placed[], findings: Finding[]): Merg
     shape(
       second,
       'warning',
-      'it has several YAML documents with values; only the first is read',
-      'put each into a file',
+      'the file has several YAML documents with chart values; only the first is read',
+      'put each document in a separate file',
     )
   if (first === undefined) return NO_VALUES
   if (first.node.kind === 'map') return first.node
-  shape(first, 'error', 'it is no mapping, as values are', 'is it a values file?')
+  shape(first, 'error', 'chart values must be a YAML mapping', 'check that this is a Helm values file')
   return NO_VALUES
 }
 

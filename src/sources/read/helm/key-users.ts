@@ -1,4 +1,7 @@
-/** Tells whether chart values still need a key of a Secret or ConfigMap. A pod that refers to a missing key does not start. */
+/**
+ * Checks whether chart values still use a key of a Secret or ConfigMap. This matters because a pod that refers to a
+ * missing key does not start.
+ */
 import type { Finding } from '../found.ts'
 import type { YamlMap, YamlNode } from '../located-tree.ts'
 import type { TextFile } from '../text-files.ts'
@@ -6,13 +9,14 @@ import { readYamlFile } from '../yaml-file.ts'
 import { placedItem } from './merge.ts'
 import { readNested } from './templates.ts'
 
-/** The keys that the official chart reads from a Secret which a value such as `fernetKeySecretName` names. */
+/** Matches the keys that the official chart reads from Secrets specified by values such as `fernetKeySecretName`. */
 export const CHART_KEY: RegExp =
   /^(?:connection|kedaConnection|password|basicAuth|gitSshKey|(?:fernet|webserver-secret|api-secret)-key|jwt-secret|GIT_?SYNC_\w+)$/
 
 /**
- * Reads the file alone, so it also finds what another file replaces. What cannot be parsed counts if it names both.
- * `envFrom` counts only for `other` pods than Airflow's, which do not ask Vault instead.
+ * Checks whether a file uses `key` of the Secret or ConfigMap `holder`. The file is read on its own, so a use counts
+ * even if another values file overrides it. Text that cannot be parsed counts as a use if it mentions both names.
+ * `envFrom` counts only if `pods` is `other`, because Airflow's own pods read the value from Vault instead.
  */
 export function usesKey(source: TextFile, holder: string, key: string, pods: 'airflow' | 'other' = 'airflow'): boolean {
   const file = readYamlFile(source, [])
@@ -36,17 +40,20 @@ export function usesKey(source: TextFile, holder: string, key: string, pods: 'ai
   return file.documents.some((document) => uses(document, ''))
 }
 
-/** `field` of `map` names the Secret, and `above` is the key of `map`. */
+/**
+ * Checks whether a mapping that mentions the Secret uses `key`. `field` is the mapping's key that contains the Secret's
+ * name, and `above` is the key of the mapping itself.
+ */
 function refersTo(key: string, { entries }: YamlMap, field: string, above: string): boolean {
   const named = (entries.get('secretKey') ?? entries.get('key') ?? entries.get(`${field}Key`))?.node
   if (named?.kind === 'scalar') return named.text === key
   if (entries.has('envName')) return key === 'value'
   if (/.Secret(?:Name)?$/.test(field)) return CHART_KEY.test(key)
-  // A volume has a file for every key.
+  // A volume uses every key, because it mounts each key as a file.
   return field === 'secretName' || above === 'secret' || above === 'configMap'
 }
 
-/** People write `{{ .Release.Name }}` also without spaces. */
+/** Removes whitespace, because `{{ .Release.Name }}` may be written with or without spaces. */
 function bare(name: string): string {
   return name.replaceAll(/\s+/g, '')
 }

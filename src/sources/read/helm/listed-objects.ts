@@ -1,10 +1,10 @@
 /**
- * Reads the lists `connections` and `variables` that the User-Community chart has below `airflow`, as its sync job
- * writes them into Airflow's database. The type stays as it is written. The job also fills in `${NAME}` from
- * Kubernetes, where `connectionsTemplates` or `variablesTemplates` have such a name; an entry that needs this is a
- * finding here.
+ * Reads the `airflow.connections` and `airflow.variables` lists of the User-Community chart in the same way as the
+ * chart's sync job, which writes them to Airflow's database. A connection's type is not normalised. The job also
+ * replaces `${NAME}` with a value from Kubernetes if `connectionsTemplates` or `variablesTemplates` defines that name.
+ * An item that depends on such a value is reported as a finding.
  *
- * Invariant: each entry is an object or a finding. Of several with one id the last counts, as it does for the chart.
+ * Invariant: each item becomes an entry or a finding. As in the chart, the last item wins if several have the same id.
  */
 import { storedVariable } from '../../../airflow/index.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
@@ -16,13 +16,13 @@ import { isNothing, type MergedMap } from './merge.ts'
 import { scalarText } from './scalar-text.ts'
 import type { ScalarText } from '../go-scalar.ts'
 
-/** `airflow`: what stands below that key. */
+/** Returns the connections and variables that the lists define. `airflow` is the mapping under the `airflow` key. */
 export function listedObjects(airflow: MergedMap, findings: Finding[]): FoundEntry[] {
   return LISTS.flatMap((list) => {
     const placed = airflow.entries.get(list.name)
     if (placed === undefined || isNothing(placed.node)) return []
     if (placed.node.kind !== 'list') {
-      findings.push(shape(placedAt(placed), `airflow.${list.name}`, 'it is no list', 'begin each entry with "-"'))
+      findings.push(shape(placedAt(placed), `airflow.${list.name}`, 'expected a list', 'start each item with "-"'))
       return []
     }
     const templates = airflow.entries.get(`${list.name}Templates`)?.node
@@ -36,8 +36,11 @@ export function listedObjects(airflow: MergedMap, findings: Finding[]): FoundEnt
       }
       const before = objects.get(one.id)
       if (before !== undefined) {
-        const text = `it is also at ${one.origin.where}, which the chart uses`
-        findings.push({ ...shape(before.origin.where, one.id, text, 'remove one of the two'), severity: 'warning' })
+        const text = `also defined at ${one.origin.where}; the chart uses that later definition`
+        findings.push({
+          ...shape(before.origin.where, one.id, text, 'remove one of the two definitions'),
+          severity: 'warning',
+        })
       }
       objects.set(one.id, one)
     }
@@ -47,13 +50,13 @@ export function listedObjects(airflow: MergedMap, findings: Finding[]): FoundEnt
 
 interface List {
   readonly name: 'connections' | 'variables'
-  /** The field that names an entry. */
+  /** The name of the field that contains an item's id. */
   readonly id: string
   readonly needed: string
   readonly read: (id: string, fields: Fields, origin: Origin) => FoundEntry | Pick<Finding, 'code' | 'text' | 'hint'>
 }
 
-/** The fields of an entry as text, by their names in the chart. Empty ones are left out. */
+/** The fields of a list item as strings, keyed by their names in the chart. Empty fields are omitted. */
 type Fields = ReadonlyMap<string, ScalarText>
 
 const LISTS: readonly List[] = [
@@ -64,18 +67,21 @@ const LISTS: readonly List[] = [
 function readEntry(spot: YamlSpot, node: YamlNode, list: List, templates: ReadonlySet<string>): FoundEntry | Finding {
   const where = placedAt(spot)
   const refuse = (text: string, hint: string, id?: string): Finding => shape(where, id, text, hint)
-  if (isBroken(spot.file, spot.span)) return refuse('a line of it is not UTF-8; it is not imported', 'save it as UTF-8')
-  if (node.kind !== 'map') return refuse('it is no mapping', `write ${list.id} and ${list.needed}`)
+  if (isBroken(spot.file, spot.span))
+    return refuse('the item is not imported, because one of its lines is not valid UTF-8', 'save the file as UTF-8')
+  if (node.kind !== 'map')
+    return refuse('the item must be a mapping', `write the item as a mapping with ${list.id} and ${list.needed}`)
   const fields = fieldsOf(node, list.needed)
   const id = fields.get(list.id)?.text
-  if (id === undefined) return refuse(`it has no ${list.id}`, 'name it, or remove it')
+  if (id === undefined) return refuse(`the item has no ${list.id}`, 'add the missing field, or remove the item')
   if ([...node.entries.values()].some((item) => item.node.kind !== 'scalar')) {
-    return refuse('one of its fields is a list or a mapping', 'write a text', id)
+    return refuse('a field of the item is a list or a mapping', 'write the field as a string', id)
   }
-  if (!fields.has(list.needed)) return refuse(`it has no ${list.needed}, which the chart needs`, 'write it', id)
+  if (!fields.has(list.needed))
+    return refuse(`the item has no ${list.needed}, which the chart requires`, 'add the missing field', id)
   if ([...fields.values()].some(({ text }) => namesIn(text).some((name) => templates.has(name)))) {
-    const text = `a part of it lies in Kubernetes, as airflow.${list.name}Templates says, and not in this file`
-    const hint = '`plenum import airflow-db` imports what the chart has made of it'
+    const text = `part of the value comes from Kubernetes through airflow.${list.name}Templates and is not in this file`
+    const hint = 'run `plenum import airflow-db` to import the complete value that the chart wrote to the database'
     return { severity: 'error', code: 'import-helm-reference', where, id, text, hint }
   }
   const origin: Origin = { source: 'helm', where, place: { kind: 'file', file: spot.file.path } }
@@ -83,7 +89,7 @@ function readEntry(spot: YamlSpot, node: YamlNode, list: List, templates: Readon
   return 'kind' in read ? read : { severity: 'error', where, id, ...read }
 }
 
-/** The chart leaves out a field that Go takes for false, unless it needs that field. */
+/** Returns the item's scalar fields. Like the chart, it omits optional fields that Go templates treat as false. */
 function fieldsOf({ entries }: YamlMap, needed: string): Fields {
   const fields = [...entries].flatMap(([name, { node }]) => {
     if (node.kind !== 'scalar') return []
@@ -94,13 +100,13 @@ function fieldsOf({ entries }: YamlMap, needed: string): Fields {
   return new Map(fields)
 }
 
-/** The names that Python's `string.Template` fills in. */
+/** Returns the placeholder names that Python's `string.Template` would substitute. */
 function namesIn(text: string): string[] {
   const names = text.matchAll(/\$(?:\$|(?<plain>[_a-z]\w*)|\{(?<braced>[_a-z]\w*)\})/gi)
   return [...names].flatMap(({ groups }) => groups?.['plain'] ?? groups?.['braced'] ?? [])
 }
 
-/** Turns `$$` into `$`, as `string.Template` does. The chart uses it only where there are templates. */
+/** Replaces `$$` with `$`, as `string.Template` does. The chart does this only if templates are defined. */
 function withSingleDollars(fields: Fields): Fields {
   return new Map([...fields].map(([name, one]) => [name, { ...one, text: one.text.replaceAll('$$', () => '$') }]))
 }

@@ -1,8 +1,9 @@
 /**
- * Decides what an import takes from manifests: the variables of Airflow's containers, Secrets with Airflow's labels, and
- * other keys that are named like an environment variable.
+ * Selects what to import from Kubernetes manifests: the environment variables of Airflow's containers, Secrets with
+ * Airflow's labels, and other keys that are named like environment variables.
  *
- * Invariant: no value wins over another between containers or Secrets. Both are returned, and the selection refuses them.
+ * Invariant: there is no precedence between containers or between Secrets. If they have different values for a name,
+ * both are returned and the selection step rejects them.
  */
 import { groupBy } from '../../../base/collections/groups.ts'
 import { abridged, plural } from '../../../base/text/plural.ts'
@@ -21,7 +22,10 @@ export interface ManifestEntries {
   readonly facts: readonly string[]
 }
 
-/** The keys that a reference can mean. Of Secrets with one name in several namespaces, none is. */
+/**
+ * Returns the keys that references can resolve to. Omits a key if Secrets of the same name in different namespaces have
+ * different values for it.
+ */
 export function usableKeys({ holders }: Manifests): Key[] {
   const all = groupBy(holders.flatMap(keysOf), ({ holder, name }) => keyOf(holder, name))
   return [...all.values()].flatMap(([first, ...rest]) =>
@@ -29,7 +33,7 @@ export function usableKeys({ holders }: Manifests): Key[] {
   )
 }
 
-/** `stringData` wins over `data`. */
+/** Returns the keys of a Secret or ConfigMap. If a key is in both `stringData` and `data`, `stringData` wins. */
 function keysOf({ keys }: KeyHolder): Key[] {
   return [...new Map(keys.map((key) => [key.name, key])).values()]
 }
@@ -38,18 +42,18 @@ function textOf({ value }: Given): string | undefined {
   return value.kind === 'text' ? value.value.reveal() : undefined
 }
 
-/** The official chart fills them with the URL of Airflow's own database. */
+/** The variables that the official chart sets to the URL of Airflow's metadata database. */
 const CHART_VARIABLES: ReadonlySet<string> = new Set(['AIRFLOW_CONN_AIRFLOW_DB', 'KEDA_DB_CONN'])
-/** Helm's releases, tokens of service accounts, certificates and logins to registries. */
+/** Matches the Secret types to skip: Helm releases, service account tokens, certificates and registry credentials. */
 const OTHER_TYPE = /^(?:helm\.sh|bootstrap\.kubernetes\.io)\/|^kubernetes\.io\/(?:service-account-token|tls|docker)/
 
-/** `reached`: the keys that the values refer to. */
+/** Returns the entries to import from manifests. `reached` contains the keys that chart values already refer to. */
 export function manifestEntries(manifests: Manifests, reached: Set<Given>, findings: Finding[]): ManifestEntries {
-  const said: Finding[] = []
+  const containerFindings: Finding[] = []
   const usable = usableKeys(manifests)
   const decisions = manifests.containers
     .filter(mayRunAirflow)
-    .flatMap((container) => decide(container, usable, reached, said))
+    .flatMap((container) => decide(container, usable, reached, containerFindings))
     .filter(({ given }) => !CHART_VARIABLES.has(given.name))
   const labelled: FoundEntry[] = []
   let skipped = 0
@@ -60,16 +64,19 @@ export function manifestEntries(manifests: Manifests, reached: Set<Given>, findi
     const rest = keysOf(holder).filter((key) => !reached.has(key) && (label === undefined || key.name !== 'value'))
     const ours = isOther ? [] : rest.filter(({ name }) => !CHART_KEY.test(name))
     if (isOther || (ours.length === 0 && rest.length > 0)) skipped += 1
-    decisions.push(...decide({ set: [], held: ours.filter(isVariable), taken: [] }, [], reached, said))
+    decisions.push(...decide({ set: [], held: ours.filter(isVariable), taken: [] }, [], reached, containerFindings))
     const unused = ours.filter((key) => key.holder.kind === 'secret' && !isVariable(key))
     if (unused.length > 0) findings.push(unusedFinding(holder.object, unused))
   }
-  // Every container of a release has the same variables.
-  findings.push(...distinct(said, ({ code, id, text }) => [code, id, text]), ...manifests.sealed.map(sealedFinding))
+  // Remove duplicate findings, because every container of a release has the same variables.
+  findings.push(
+    ...distinct(containerFindings, ({ code, id, text }) => [code, id, text]),
+    ...manifests.sealed.map(sealedFinding),
+  )
   return {
     decisions: distinct(decisions, ({ given, value }) => [given.name, value.reveal()]),
     labelled,
-    facts: skipped === 0 ? [] : [`${plural(skipped, 'Secret')} of Kubernetes, Helm or Airflow itself, left out`],
+    facts: skipped === 0 ? [] : [`${plural(skipped, 'Secret')} skipped (internal to Kubernetes, Helm or Airflow)`],
   }
 }
 
@@ -89,13 +96,14 @@ function labelledEntry(holder: KeyHolder, { kind, id, team }: Label, findings: F
   if (kind === 'setting') return []
   const key = keysOf(holder).find(({ name }) => name === 'value')
   if (key?.value.kind !== 'text') {
-    const text = 'its Secret has the label of Airflow, and no key `value`'
-    const hint = 'rename the key, or store the value with `plenum add`'
+    const text = 'the Secret has an Airflow label but no `value` key'
+    const hint = 'rename the key to `value`, or store the value with `plenum add`'
     const missing = { severity: 'error', code: 'import-helm-shape', where: placeOf(holder.object), text, hint } as const
     findings.push({ ...(key?.value.kind === 'unreadable' ? key.value.finding : missing), id })
     return []
   }
-  const instruction = 'delete the Secret once Airflow reads Vault; look into the history of a committed manifest too'
+  const instruction =
+    'delete the Secret once Airflow reads from Vault; if the manifest is committed, check its history too'
   const place = { kind: 'file', file: key.placed.file.path, instruction } as const
   const object = namedObject(
     { kind, id, team },
@@ -107,7 +115,7 @@ function labelledEntry(holder: KeyHolder, { kind, id, team }: Label, findings: F
   return object.kind === 'found' ? [object.found] : []
 }
 
-/** A document has no line of its own. */
+/** Returns the location of a manifest. Uses its `kind` key, because a YAML document has no line number of its own. */
 function placeOf(object: Placed): string {
   return placedAt((object.node.kind === 'map' ? object.node.entries.get('kind') : undefined) ?? object)
 }
@@ -118,11 +126,11 @@ function unusedFinding(object: Placed, keys: readonly Key[]): Finding {
     code: 'import-helm-unused-key',
     where: placeOf(object),
     id: undefined,
-    text: `no container here gets these keys of the Secret ${JSON.stringify(textBelow(object, 'metadata', 'name'))}, so they are not imported: ${abridged(
+    text: `these keys of the Secret ${JSON.stringify(textBelow(object, 'metadata', 'name'))} are not imported, because no container in the files uses them: ${abridged(
       keys.map(({ name }) => name),
       5,
     )}`,
-    hint: 'give the values or the workloads too: `kubectl get secret,deployment,statefulset -o yaml`',
+    hint: 'include the chart values or the workloads in the import: `kubectl get secret,deployment,statefulset -o yaml`',
   }
 }
 
@@ -132,7 +140,7 @@ function sealedFinding(object: Placed): Finding {
     code: 'import-helm-reference',
     where: placeOf(object),
     id: undefined,
-    text: `the ${textBelow(object, 'kind')} ${JSON.stringify(textBelow(object, 'metadata', 'name'))} has no values; only the Secret in the cluster has them`,
-    hint: 'import that: `kubectl get secret NAME -o yaml | plenum import helm -`',
+    text: `the ${textBelow(object, 'kind')} ${JSON.stringify(textBelow(object, 'metadata', 'name'))} has no readable values; they are only in the Secret in the cluster`,
+    hint: 'import the Secret instead: `kubectl get secret NAME -o yaml | plenum import helm -`',
   }
 }

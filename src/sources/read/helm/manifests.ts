@@ -1,7 +1,8 @@
 /**
- * Collects the keys of the Secrets and ConfigMaps among Kubernetes manifests, and the environment of their containers.
+ * Collects the keys of Secrets and ConfigMaps, and the environment of containers, from Kubernetes manifests.
  *
- * Invariant: annotations are never read. `kubectl.kubernetes.io/last-applied-configuration` has a copy of every value.
+ * Invariant: annotations are never read, because `kubectl.kubernetes.io/last-applied-configuration` contains a copy of
+ * every value.
  */
 import type { Finding } from '../found.ts'
 import { type GivenValues, type Key, VariableCollector } from './container-variables.ts'
@@ -17,7 +18,7 @@ export interface KeyHolder {
 export interface Manifests {
   readonly holders: readonly KeyHolder[]
   readonly containers: readonly GivenValues[]
-  /** Objects from which a controller makes a Secret. */
+  /** The SealedSecret and ExternalSecret manifests, from which a controller creates a Secret. */
   readonly sealed: readonly Placed[]
 }
 
@@ -45,7 +46,10 @@ export function readManifests(objects: readonly Placed[], findings: Finding[]): 
   return { holders, containers, sealed }
 }
 
-/** What Airflow's backend for Kubernetes Secrets finds in the key `value` of this Secret. */
+/**
+ * Returns the connection, variable or setting that the Secret's labels declare for Airflow's Kubernetes secrets
+ * backend. The backend reads the value from the `value` key.
+ */
 export function labelOf({ object }: KeyHolder): Label | undefined {
   const label = (name: string): string => textBelow(object, 'metadata', 'labels', name)
   const [found] = LABELS.filter(([name]) => label(name) !== '')

@@ -1,9 +1,9 @@
 /**
- * Merges several values files into one tree, as Helm does: mappings key by key, everything else is replaced by the
- * later file, and `null` removes a key. Every entry knows the file in which it is written.
+ * Merges several values files into one tree, as Helm does: mappings are merged key by key, any other value is replaced
+ * by the later file, and `null` removes a key. Every node records the file that it came from.
  *
- * Invariant: where a later file replaces or removes something that may have held a secret, a finding says so, because
- * the secret is still in the earlier file.
+ * Invariant: if a later file replaces or removes a value that may contain a secret, a finding reports it, because the
+ * secret is still in the earlier file.
  */
 import type { Finding } from '../found.ts'
 import { goScalar } from '../go-scalar.ts'
@@ -20,7 +20,7 @@ export interface MergedMap {
   readonly entries: ReadonlyMap<string, Placed>
 }
 
-/** A list comes from one file, with all that it holds. */
+/** A node of the merged tree. Lists are never merged, so a list and all its items come from one file. */
 export type MergedNode = YamlScalar | YamlList | MergedMap
 
 export const NO_VALUES: MergedMap = { kind: 'map', entries: new Map() }
@@ -32,13 +32,13 @@ export function placedBelow(root: MergedMap, path: readonly string[]): Placed | 
   return placed.node.kind === 'map' ? placedBelow(placed.node, rest) : undefined
 }
 
-/** Empty where the path leads to no scalar. */
+/** Returns the text of the scalar at `path`, or an empty string if there is none. */
 export function textBelow({ node }: Pick<Placed, 'node'>, ...path: readonly string[]): string {
   const last = node.kind === 'map' ? placedBelow(node, path)?.node : undefined
   return last?.kind === 'scalar' && !isNothing(last) ? last.text : ''
 }
 
-/** What the path leads to. `*` stands for each item of a list. */
+/** Returns all nodes at a path. `*` matches every item of a list. */
 export function allBelow(placed: Placed, [key, ...rest]: readonly string[]): Placed[] {
   const { file, node } = placed
   if (key === undefined) return isNothing(node) ? [] : [placed]
@@ -91,15 +91,15 @@ const OF_INTEREST =
 function replaced(before: Placed, after: Placed, path: readonly string[]): Finding[] {
   const name = path.join('.')
   if (!OF_INTEREST.test(name) || isEmpty(before.node) || written(before.node) === written(after.node)) return []
-  const what = isNothing(after.node) ? 'removed' : 'replaced as a whole'
+  const what = isNothing(after.node) ? 'removed' : 'replaced entirely'
   return [
     {
       severity: 'warning',
       code: 'import-helm-replaced',
       where: placedAt(before),
       id: name,
-      text: `it is ${what} by ${placedAt(after)}; the value here is not read`,
-      hint: 'Helm merges mappings alone: remove it here, or write it there if it is still wanted',
+      text: `this value is not read, because it is ${what} by ${placedAt(after)}`,
+      hint: 'remove the value here, or move it to the later file if you still need it; Helm merges only mappings',
     },
   ]
 }

@@ -1,7 +1,7 @@
 /**
- * Finds the settings of Airflow itself and of the services beside it: the sections of `config`, and the keys and
- * passwords for which the chart has values of their own. None of them is imported; findings name those that are secrets
- * in clear.
+ * Finds the settings of Airflow and its supporting services in chart values: the sections under `config`, and the keys
+ * and passwords that have dedicated chart values. They are not imported, but plaintext secrets among them are reported
+ * as findings.
  */
 import { findStandIn } from '../../../airflow/detect/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -13,12 +13,15 @@ import { holdsTemplate } from './templates.ts'
 import { placedAt } from '../yaml-file.ts'
 
 export interface OwnSettings {
-  /** The options of `config`, by the names of their variables. */
+  /** The options under `config`, keyed by their `AIRFLOW__…` environment variable names. */
   readonly options: ReadonlyMap<string, Sensitive<string>>
   readonly findings: readonly Finding[]
 }
 
-/** Values of the chart that hold a secret in clear, unless a Kubernetes secret is named beside them. */
+/**
+ * The values of the official chart that contain a plaintext secret. The chart can read them from a Kubernetes Secret
+ * instead.
+ */
 const SECRETS = [
   'apiSecretKey',
   'createUserJob.defaultUser.password',
@@ -40,7 +43,7 @@ const SECRETS = [
   'webserverSecretKey',
 ] as const
 
-/** The same in the User-Community chart. */
+/** The values of the User-Community chart that contain a plaintext secret. */
 const COMMUNITY_SECRETS = [
   'externalDatabase.password',
   'externalRedis.password',
@@ -49,14 +52,14 @@ const COMMUNITY_SECRETS = [
   'users.*.password',
 ] as const
 
-/** These are URLs, which are a secret only with a login. */
+/** The URL values, which count as secrets only if they contain credentials. */
 const URLS: readonly string[] = ['data.brokerUrl', 'dags.gitSync.repo']
 
 export interface OwnSecret {
   readonly path: string
   readonly placed: Placed
   readonly text: Sensitive<string>
-  /** The host beside it, or an empty string. */
+  /** The `host` value next to the secret, or an empty string if there is none. */
   readonly host: string
 }
 
@@ -92,8 +95,8 @@ function secretFinding(path: string, placed: Placed): Finding {
     code: 'import-setting-secret',
     where: placedAt(placed),
     id: path,
-    text: `${path} holds a secret in clear text; it is for Airflow itself or a service beside it, and is not imported`,
-    hint: 'name a Kubernetes secret in its place: the chart has a value for that',
+    text: `${path} contains a plaintext secret; it configures Airflow or a supporting service, so it is not imported`,
+    hint: "store the value in a Kubernetes Secret, and refer to it with the chart's matching Secret name setting",
   }
 }
 
@@ -102,7 +105,10 @@ interface Option {
   readonly placed: Placed
 }
 
-/** `config`: section -> key -> value, as the environment variable that would set it. The community chart has that name. */
+/**
+ * Returns the options under `config`, named like their environment variables. The official chart nests them by section
+ * and key, and the User-Community chart uses the variable names directly.
+ */
 function optionsOf(root: MergedMap): Option[] {
   const config = root.entries.get('config')?.node
   if (config?.kind !== 'map') return []

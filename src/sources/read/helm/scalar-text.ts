@@ -1,8 +1,8 @@
 /**
- * Turns a scalar of the values into the text that a container gets.
+ * Converts a scalar in chart values to the string that a container gets.
  *
- * Helm writes numbers and booleans of the values as Go does. YAML inside a text of the values goes to Kubernetes as it
- * is, and Kubernetes accepts nothing but text for an environment variable.
+ * Helm formats numbers and booleans as Go does. YAML that is embedded in a string is passed to Kubernetes unchanged,
+ * and Kubernetes accepts only strings as environment variable values.
  */
 import { goScalar, type ScalarText } from '../go-scalar.ts'
 import type { YamlScalar } from '../located-tree.ts'
@@ -26,27 +26,29 @@ export function scalarText(node: YamlScalar, readBy: ReadBy): ScalarText {
 }
 
 function refused(written: string, what: string): ScalarText {
-  const text = `it is a ${what} without quotes, which Kubernetes refuses here; imported as it is written`
+  const text = `the value is an unquoted ${what}, which Kubernetes rejects here; it is imported as written`
   return { text: written, notes: [{ kind: 'dialect', text }] }
 }
 
 function booleanText(written: string, text: string): ScalarText {
   if (written === text) return { text, notes: [] }
-  const said = 'it is a boolean without quotes, of which Helm makes true or false'
-  return { text, notes: [{ kind: 'normalised', text: said }] }
+  const message = 'the value is an unquoted boolean, which Helm converts to true or false'
+  return { text, notes: [{ kind: 'normalised', text: message }] }
 }
 
-/** To Helm every number is a double, written with an exponent from a million on. */
+/**
+ * Converts a number. Helm treats every number as a double, and formats it with an exponent from one million upwards.
+ */
 function numberText(written: string, text: string, isExact: boolean): ScalarText {
   const size = Math.abs(Number(text))
   if (!isExact || size >= 1e6 || (size > 0 && size < 1e-4)) {
-    const said =
-      'it is a number without quotes, which Helm hands on with an exponent, maybe with fewer digits; its digits are imported'
-    return { text, notes: [{ kind: 'dialect', text: said }] }
+    const message =
+      'Helm formats this unquoted number with an exponent and may drop digits, but Plenum imports all the digits'
+    return { text, notes: [{ kind: 'dialect', text: message }] }
   }
   if (written === text) return { text, notes: [] }
   return {
     text,
-    notes: [{ kind: 'normalised', text: 'it is a number without quotes, which Helm writes in another way' }],
+    notes: [{ kind: 'normalised', text: 'the value is an unquoted number, which Helm reformats' }],
   }
 }

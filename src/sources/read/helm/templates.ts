@@ -1,9 +1,9 @@
 /**
- * Parses YAML that is inside a text of the values, where the chart executes templates (`tpl`): `extraEnv`,
- * `extraEnvFrom`, `data` and `stringData`. Here no template is executed. A scalar keeps its template as it is written,
- * and `container-variables.ts` refuses it.
+ * Parses YAML that is embedded in string values which the chart renders with `tpl`: `extraEnv`, `extraEnvFrom`, `data`
+ * and `stringData`. Templates are never rendered here. A scalar keeps its template as written, and
+ * `container-variables.ts` rejects it.
  *
- * Invariant: if templates decide which lines the text has, nothing of it is read.
+ * Invariant: if templates control which lines the string contains, the whole string is skipped.
  */
 import type { Finding } from '../found.ts'
 import type { YamlItem, YamlNode, YamlScalar } from '../located-tree.ts'
@@ -22,11 +22,14 @@ export function templateFinding(where: string, id: string | undefined, text: str
     where,
     id,
     text,
-    hint: 'templates are not executed: `helm template … | plenum import helm -` imports the result',
+    hint: 'Plenum does not render templates; import the rendered chart with `helm template … | plenum import helm -`',
   }
 }
 
-/** Undefined where it cannot be read, or is empty. Templates matter only if `isExecuted`. */
+/**
+ * Parses the YAML embedded in a string. Returns undefined if it is empty or cannot be parsed. `isExecuted` says whether
+ * the chart renders templates in the string.
+ */
 export function readNested(
   scalar: YamlScalar,
   placed: Placed,
@@ -37,21 +40,21 @@ export function readNested(
   const masked = isExecuted ? maskTemplates(text) : { text, templates: [], alone: [] }
   const where = placedAt(placed)
   if (masked === undefined) {
-    const said = 'templates decide which lines this text has; nothing of it is read'
-    findings.push(templateFinding(where, undefined, said))
+    const message = 'this block is skipped, because templates control which lines it contains'
+    findings.push(templateFinding(where, undefined, message))
     return undefined
   }
   const firstLine = firstLineOf(text, placed)
   const inner: Finding[] = []
   const documents = readLocatedYaml({ shown: '', text: masked.text, findings: inner })
   if (documents.length === 0 && inner.length > 0 && masked.templates.length > 0) {
-    const said = 'this text is YAML only after its templates were executed; nothing of it is read'
-    findings.push(templateFinding(where, undefined, said))
+    const message = 'this block is skipped, because it is not valid YAML until its templates are rendered'
+    findings.push(templateFinding(where, undefined, message))
     return undefined
   }
   for (const line of masked.alone) {
-    const said = 'this is a template on its own; what it inserts is not read'
-    findings.push(templateFinding(lineAt(placed, firstLine, line), undefined, said))
+    const message = 'this line contains only a template, whose output is not imported'
+    findings.push(templateFinding(lineAt(placed, firstLine, line), undefined, message))
   }
   for (const finding of inner) {
     const line = Number(/^:(\d+):/.exec(finding.where)?.[1] ?? 1)
@@ -64,7 +67,7 @@ export function readNested(
 interface Masked {
   readonly text: string
   readonly templates: readonly string[]
-  /** Lines (from 1) that are a template and nothing else. */
+  /** The 1-based numbers of the lines that contain only a template. */
   readonly alone: readonly number[]
 }
 
@@ -73,7 +76,10 @@ const COMMENT = /^\s*\{\{-?\s*\/\*/
 const OPEN = '\uE000'
 const CLOSE = '\uE001'
 
-/** Replaces each template by a placeholder, so that the text is YAML. Undefined where that is not possible. */
+/**
+ * Replaces each template with a placeholder, so that the text can be parsed as YAML. Returns undefined if that is not
+ * possible.
+ */
 function maskTemplates(text: string): Masked | undefined {
   if (!holdsTemplate(text)) return { text, templates: [], alone: [] }
   const templates: string[] = []
@@ -85,13 +91,13 @@ function maskTemplates(text: string): Masked | undefined {
     const isAlone = bare.trim() === '' && bare !== line
     if (isAlone && CONTROL.test(line)) return undefined
     if (isAlone && !COMMENT.test(line)) alone.push(index + 1)
-    // To YAML the line becomes a comment; within a text of several lines it stays a part of that text.
+    // Turn a template-only line into a YAML comment. Inside a multi-line string, the line remains part of the string.
     lines.push(isAlone ? masked.replace(OPEN, `#${OPEN}`) : masked)
   }
   return { text: lines.join('\n'), templates, alone }
 }
 
-/** The line without its templates, and the line with a placeholder for each. */
+/** Returns the line twice: with its templates removed, and with each template replaced by a placeholder. */
 function maskLine(line: string, templates: string[]): readonly [bare: string, masked: string] {
   let bare = ''
   let masked = ''
@@ -115,8 +121,8 @@ function unmask(text: string, templates: readonly string[]): string {
 }
 
 /**
- * The line on which the text begins; 0 where it is not written line by line, so that all of it has the place of its
- * key.
+ * Returns the file line on which the embedded text starts. Returns 0 if its lines do not map to file lines, in which
+ * case all of it is reported at its key.
  */
 function firstLineOf(text: string, { span }: Placed): number {
   let end = text.length
@@ -129,7 +135,7 @@ function lineAt(placed: Placed, firstLine: number, line: number): string {
   return firstLine === 0 ? placedAt(placed) : `${placed.file.shown}:${firstLine + line - 1}:1`
 }
 
-/** The tree with the lines of the file and the templates as they are written. */
+/** Copies the parsed tree, with line numbers that refer to the file and with the original templates restored. */
 function replant(node: YamlNode, placed: Placed, firstLine: number, templates: readonly string[]): YamlNode {
   const item = ({ node: inner, span }: YamlItem): YamlItem => ({
     node: replant(inner, placed, firstLine, templates),

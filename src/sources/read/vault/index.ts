@@ -1,15 +1,14 @@
 /**
- * `plenum import vault`: reads secrets from another path, mount, KV version or Vault, with their older versions and
+ * `plenum import vault`: reads secrets from another path, mount, KV version or Vault, including older versions and
  * custom metadata. Nothing is written.
  *
- * Connections and variables are recognised by the folders in which Airflow's backend looks for them, and are converted
- * to Plenum's form. Everything else is a secret and stays as it is.
+ * Connections and variables are recognised by the folders that Airflow's backend reads, and are converted to Plenum's
+ * format. Everything else is imported unchanged as a secret.
  *
- * Invariant: `found` holds the newest version of each object. `history` holds the versions before it, under the same
- * path and the oldest first, so that writing all of them in that order ends with the current value.
+ * Invariant: `found` contains the latest version of each entry. `history` contains the earlier versions by path, oldest
+ * first, so writing them all in order ends with the current value.
  *
- * Not imported: the times of the versions (Vault gives every new version its own time), and the marks of another
- * Plenum.
+ * Version timestamps are not imported, because Vault assigns its own. Neither are the marks of another Plenum hub.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { type Bound, mapBounded } from '../../../base/concurrency/index.ts'
@@ -26,12 +25,12 @@ import { plural } from '../../../base/text/plural.ts'
 
 export interface VaultSourceOptions {
   readonly mount: string
-  /** Folder to read; empty: all of the mount. */
+  /** The folder to read. If empty, the whole mount is read. */
   readonly prefix: string
   readonly version: KvVersion
-  /** Folders below the mount, not below the prefix. */
+  /** The folders for each kind of entry, relative to the mount rather than to `prefix`. */
   readonly layout: SourceLayout
-  /** Requests under way at once. */
+  /** The maximum number of concurrent requests. */
   readonly concurrency: Bound
   /** Whether older versions are read as well. Default true. */
   readonly withVersions?: boolean | undefined
@@ -40,16 +39,19 @@ export interface VaultSourceOptions {
 
 export interface OlderVersion {
   readonly version: number
-  /** Unix ms. */
+  /** The creation time in Unix milliseconds. */
   readonly createdAt: number
-  /** In the form of `FoundEntry`. */
+  /** The version's data, in the same format as `FoundEntry.data`. */
   readonly data: Sensitive<JsonObject>
 }
 
 export interface VaultReading extends Reading {
-  /** Older versions, by the path in the object's `origin.place`. Objects without older versions are not in it. */
+  /**
+   * The older versions of each entry, keyed by the path in its `origin.place`. Entries without older versions are
+   * omitted.
+   */
   readonly history: ReadonlyMap<string, readonly OlderVersion[]>
-  /** The settings of the objects that have some, by the same path. Empty without `withVersions`. */
+  /** The KV settings of the entries that have any, keyed by path. Empty unless `withVersions` is true. */
   readonly settings: ReadonlyMap<
     string,
     { readonly settings: SecretSettings; readonly isUntimed?: boolean | undefined }
@@ -57,15 +59,16 @@ export interface VaultReading extends Reading {
 }
 
 /**
- * @throws {ImportError} 'import-vault-mount', 'import-vault-denied', 'import-vault-version': nothing can be read.
- * A VaultError where Vault itself fails.
+ * Reads all secrets under a folder of the source Vault.
+ * @throws {ImportError} 'import-vault-mount', 'import-vault-denied' or 'import-vault-version' if nothing can be read.
+ * Throws a VaultError if Vault itself fails.
  */
 export async function readVaultSource(client: VaultClient, options: VaultSourceOptions): Promise<VaultReading> {
   const { version, concurrency, withVersions = true, signal } = options
   const mount = trimSlashes(options.mount)
   const prefix = trimSlashes(options.prefix)
   const listing = await listSource(client, { mount, prefix, version, concurrency, signal })
-  // The folder may be a secret itself.
+  // If the prefix has no children, it may be the path of a single secret.
   const paths =
     listing.paths.length === 0 && prefix !== '' ? [prefix] : listing.paths.filter((path) => !isCatalog(path))
   const secrets = await mapBounded(paths, concurrency, async (path) => {
@@ -80,7 +83,7 @@ export async function readVaultSource(client: VaultClient, options: VaultSourceO
   const empty = isEmpty && listing.findings.length === 0 ? [nothingThere(folder)] : []
   return {
     source: 'vault',
-    label: `${folder} of the Vault at ${client.address}`,
+    label: `${folder} in the Vault at ${client.address}`,
     facts: factsOf(
       version,
       secrets.map(({ raw }) => raw),
@@ -98,7 +101,10 @@ export async function readVaultSource(client: VaultClient, options: VaultSourceO
   }
 }
 
-/** The catalog of a hub is no secret: each apply writes it from plenum.yaml. */
+/**
+ * Checks whether a path is in a hub's catalog. The catalog is not imported, because every apply generates it from
+ * plenum.yaml.
+ */
 function isCatalog(path: string): boolean {
   return path.startsWith(`${catalogFolder(path.split('/')[1] ?? '')}/`)
 }
@@ -127,7 +133,7 @@ function objectOf(mount: string, { path, raw, recognised }: Secret): Result {
     findings: [{ ...finding, where, id }],
   })
   if (raw.kind === 'absent') {
-    const text = 'it was deleted while the rest was read'
+    const text = 'the secret was deleted while the source was being read'
     return nothing({ severity: 'warning', code: 'import-vault-gone', text, hint: undefined })
   }
   if (raw.kind === 'deleted') {
@@ -161,36 +167,37 @@ function objectOf(mount: string, { path, raw, recognised }: Secret): Result {
       ...form.notes,
       ...metadataNotes,
       ...versionNotes(raw.gone, 'deleted or destroyed'),
-      ...versionNotes(unreadable, 'not readable for Airflow'),
+      ...versionNotes(unreadable, 'unreadable by Airflow'),
     ],
     customMetadata,
   }
   return { kind: 'found', path, found, older, findings: [] }
 }
 
-const UNDELETE = 'undelete the version in the source if you want to import it'
+const UNDELETE = 'to import the secret, undelete the version in the source Vault'
 
 function deletedText({ version, destroyed, standing }: Extract<RawSecret, { kind: 'deleted' }>): string {
-  const older = standing === 0 ? '' : `; ${plural(standing, 'older one still exists', 'older ones still exist')}`
-  return `its newest version (${version}) is ${destroyed ? 'destroyed' : 'deleted'}, so there is no value${older}`
+  const older =
+    standing === 0 ? '' : `; ${plural(standing, 'older version still exists', 'older versions still exist')}`
+  return `the latest version (${version}) is ${destroyed ? 'destroyed' : 'deleted'}, so the secret has no value${older}`
 }
 
 function placeNotes(where: string, { kind, superfluous }: Recognised): Note[] {
   if (superfluous === undefined) return []
-  const right = kind === 'secret' ? 'nobody looks' : "Airflow's backend never asks"
-  const text = `it lies at ${where}, with ${JSON.stringify(superfluous)} in its path once too often, where ${right}; it is imported to the right path`
+  const right = kind === 'secret' ? 'clients never look it up' : "Airflow's backend never finds it"
+  const text = `the path ${where} has an extra ${JSON.stringify(superfluous)}, so ${right}; the entry is imported to the correct path`
   return [{ kind: 'normalised', text }]
 }
 
 function versionNotes(versions: readonly number[], what: string): Note[] {
   if (versions.length === 0) return []
   const [noun, verb] = versions.length === 1 ? ['version', 'is'] : ['versions', 'are']
-  return [{ kind: 'lossy', text: `${noun} ${versions.join(', ')} ${verb} ${what}, and not imported` }]
+  return [{ kind: 'lossy', text: `${noun} ${versions.join(', ')} ${verb} ${what} and will not be imported` }]
 }
 
 /**
- * Custom metadata without Plenum's own keys. Those name the hub that manages a secret and the state of its sync, which
- * mean nothing in this hub.
+ * Returns the custom metadata without Plenum's own keys. Those keys record the source hub and its sync state, which are
+ * meaningless in this hub.
  */
 function foreignMetadata(metadata: CustomMetadata): { customMetadata: CustomMetadata; notes: readonly Note[] } {
   const isOurs = (key: string): boolean => OWN_KEYS.includes(key) || key.startsWith('plenum-')
@@ -198,7 +205,7 @@ function foreignMetadata(metadata: CustomMetadata): { customMetadata: CustomMeta
   const taken = Object.keys(metadata).filter(isOurs)
   if (taken.length === 0 || isMarked(metadata)) return { customMetadata, notes: [] }
   const names = taken.map((key) => JSON.stringify(key)).join(', ')
-  const text = `its custom metadata ${names} uses keys of Plenum itself, and is not imported`
+  const text = `custom metadata ${names} is not imported, because Plenum reserves these keys`
   return { customMetadata, notes: [{ kind: 'kept-aside', text }] }
 }
 
@@ -212,13 +219,13 @@ function factsOf(version: KvVersion, secrets: readonly RawSecret[]): string[] {
     ...(newestOnly === 0
       ? []
       : [
-          `the token may not read the metadata of ${newestOnly}: their older versions and custom metadata are not known`,
+          `the token cannot read the metadata of ${newestOnly} of the secrets, so their older versions and custom metadata are unknown`,
         ]),
   ]
 }
 
 function nothingThere(folder: string): Finding {
-  const text = 'there are no secrets there'
-  const hint = 'is it the right mount and folder? `vault kv list` shows what there is'
+  const text = 'no secrets found at this path'
+  const hint = 'check the mount and folder with `vault kv list`'
   return { severity: 'warning', code: 'import-vault-empty', where: folder, id: undefined, text, hint }
 }

@@ -1,11 +1,11 @@
 /**
- * Lists every secret below a folder of another Vault, and checks that the mount has the KV version that the caller
- * assumes.
+ * Lists all secrets under a folder of the source Vault, and checks that the mount has the expected KV version.
  *
- * A mount of one version answers requests of the other with "nothing there". So an empty folder is listed once more in
- * the other version's way, and if it has children then, the mount is of that version.
+ * A mount responds to requests for the other KV version as if the folder were empty. An empty folder is therefore
+ * listed again with the other version's API. If that returns keys, the mount has the other version.
  *
- * A folder that may not be listed is a finding, and the others are read. If it is the first one, the import ends.
+ * A subfolder that the token cannot list is reported as a finding, and the other folders are still read. If the token
+ * cannot list the top folder, the import fails.
  */
 import { type Bound, mapBounded } from '../../../base/concurrency/index.ts'
 import { listPlainSecrets, listSecrets, type VaultClient, VaultError } from '../../../vault/index.ts'
@@ -15,7 +15,7 @@ export type KvVersion = 1 | 2
 
 export interface ListingOptions {
   readonly mount: string
-  /** Without slashes at its ends; empty: all of the mount. */
+  /** The folder to list, without leading or trailing slashes. If empty, the whole mount is listed. */
   readonly prefix: string
   readonly version: KvVersion
   readonly concurrency: Bound
@@ -23,16 +23,21 @@ export interface ListingOptions {
 }
 
 export interface Listing {
-  /** Below the mount, in code-unit order. */
+  /** The paths of the secrets, relative to the mount and sorted by code unit. */
   readonly paths: readonly string[]
   readonly findings: readonly Finding[]
 }
 
-/** No hub has folders as deep as this. The limit ends a listing that a broken server would make endless. */
+/**
+ * The maximum folder depth. It is far above what real hubs need, and stops a broken server from causing an endless
+ * listing.
+ */
 const DEEPEST = 64
 
 /**
- * @throws {ImportError} 'import-vault-mount', 'import-vault-denied', 'import-vault-version'. Otherwise a VaultError.
+ * Lists all secrets under the prefix, recursively.
+ * @throws {ImportError} 'import-vault-mount', 'import-vault-denied' or 'import-vault-version'. Other failures throw a
+ * VaultError.
  */
 export async function listSource(client: VaultClient, options: ListingOptions): Promise<Listing> {
   const { prefix, concurrency } = options
@@ -52,14 +57,14 @@ export async function listSource(client: VaultClient, options: ListingOptions): 
     if (folders.length === 0) return { paths: paths.sort(), findings }
     if (depth > DEEPEST) {
       findings.push(
-        ...folders.map((folder) => folderFinding(options, folder, `it lies deeper than ${DEEPEST} folders`)),
+        ...folders.map((folder) => folderFinding(options, folder, `it is nested more than ${DEEPEST} folders deep`)),
       )
       return { paths: paths.sort(), findings }
     }
     const listed = await mapBounded(folders, concurrency, async (folder) => {
       const answer = await children(client, options, options.version, folder)
       if (answer.kind === 'keys') return answer.keys.map((key) => `${folder}${key}`)
-      findings.push(folderFinding(options, folder, 'the token may not list it'))
+      findings.push(folderFinding(options, folder, 'the token does not have permission to list it'))
       return []
     })
     level = listed.flat().sort()
@@ -94,21 +99,25 @@ async function checkVersion(client: VaultClient, options: ListingOptions): Promi
 }
 
 export function otherVersion(mount: string, found: KvVersion): ImportError {
-  const message = `the mount ${mount} is KV version ${found}, and was read as version ${found === 1 ? 2 : 1}`
-  return new ImportError('import-vault-version', message, { hint: `say that it is version ${found}` })
+  const message = `mount ${mount} is KV version ${found}, not version ${found === 1 ? 2 : 1}`
+  return new ImportError('import-vault-version', message, { hint: `pass --kv-version ${found}` })
 }
 
 function refusal({ mount, prefix }: ListingOptions, error: VaultError): ImportError {
   const folder = prefix === '' ? mount : `${mount}/${prefix}`
   if (error.code === 'vault-denied') {
-    const hint = 'give the token list and read there; for KV version 2 that is on metadata/ and data/'
-    return new ImportError('import-vault-denied', `the token may not list ${folder} at ${error.address}`, {
-      hint,
-      cause: error,
-    })
+    const hint = 'grant the token list and read on this path (for KV version 2, under metadata/ and data/)'
+    return new ImportError(
+      'import-vault-denied',
+      `the token does not have permission to list ${folder} at ${error.address}`,
+      {
+        hint,
+        cause: error,
+      },
+    )
   }
-  const hint = '`vault secrets list` shows the mounts and their types'
-  const message = `${mount} is no KV mount of the Vault at ${error.address}`
+  const hint = 'run `vault secrets list` to see the mounts and their types'
+  const message = `${mount} is not a KV mount in the Vault at ${error.address}`
   return new ImportError('import-vault-mount', message, { hint, cause: error })
 }
 
@@ -118,7 +127,7 @@ function folderFinding({ mount }: ListingOptions, folder: string, why: string): 
     code: 'import-vault-folder',
     where: `${mount}/${folder}`,
     id: undefined,
-    text: `what lies below was not read: ${why}`,
-    hint: 'read it with another token, or name it as the prefix of an import of its own',
+    text: `folder skipped: ${why}`,
+    hint: 'use another token, or import the folder separately with --prefix',
   }
 }

@@ -1,8 +1,8 @@
 /**
- * Reads one secret of another Vault, with all its versions that still exist.
+ * Reads one secret from the source Vault, with all versions that still exist.
  *
- * Only the newest version decides whether there is a secret: if it is deleted nobody sees the secret, even where older
- * versions exist. With a token that may not read metadata, only the newest version is read.
+ * A secret whose latest version is deleted counts as deleted even if older versions exist, because clients cannot see
+ * it. If the token cannot read metadata, only the latest version is read.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -20,9 +20,9 @@ import { stateOf } from '../../../vault/kv2-history.ts'
 import { type KvVersion, otherVersion } from './listing.ts'
 
 export interface RawVersion {
-  /** 0 for KV version 1. */
+  /** The version number. Always 0 for KV version 1. */
   readonly version: number
-  /** Unix ms; undefined for KV version 1. */
+  /** The creation time in Unix milliseconds. Undefined for KV version 1. */
   readonly createdAt: number | undefined
   readonly data: Sensitive<JsonObject>
 }
@@ -31,15 +31,15 @@ export type RawSecret =
   | {
       readonly kind: 'found'
       readonly newest: RawVersion
-      /** Those before the newest that still stand, the oldest first. */
+      /** The earlier versions that still exist, oldest first. */
       readonly older: readonly RawVersion[]
       /** Numbers of versions that are deleted or destroyed. */
       readonly gone: readonly number[]
       readonly customMetadata: Readonly<Record<string, string>>
       readonly settings?: SecretSettings | undefined
-      /** The newest version has no deletion time. */
+      /** Whether the latest version has no scheduled deletion time. */
       readonly isUntimed?: boolean
-      /** The token may read the data and not the metadata: older versions are not known. */
+      /** Whether the token can read the data but not the metadata, so that older versions are unknown. */
       readonly isNewestOnly: boolean
     }
   | { readonly kind: 'deleted'; readonly version: number; readonly destroyed: boolean; readonly standing: number }
@@ -57,20 +57,31 @@ export interface ReadOptions {
   readonly signal: AbortSignal | undefined
 }
 
-/** A problem of this secret alone is part of the result. An unreachable or sealed Vault throws. */
+/**
+ * Reads one secret. A problem that affects only this secret is returned in the result. Throws if Vault is unreachable
+ * or sealed.
+ */
 export async function readRawSecret(client: VaultClient, path: string, options: ReadOptions): Promise<RawSecret> {
   try {
     return await (options.version === 2 ? readVersioned : readPlain)(client, path, options)
   } catch (error) {
     if (error instanceof VaultUsageError)
-      return { kind: 'unreadable', code: 'import-vault-path', text: 'its path cannot be asked for' }
+      return {
+        kind: 'unreadable',
+        code: 'import-vault-path',
+        text: "the secret's path is not valid in a Vault request",
+      }
     if (!(error instanceof VaultError)) throw error
     if (error.code === 'vault-denied')
-      return { kind: 'unreadable', code: 'import-vault-denied', text: 'the token may not read it' }
+      return {
+        kind: 'unreadable',
+        code: 'import-vault-denied',
+        text: 'the token does not have permission to read this secret',
+      }
     if (error.code === 'vault-malformed-answer')
       return { kind: 'unreadable', code: 'import-vault-shape', text: error.message }
     if (error.code === 'vault-too-large')
-      return { kind: 'unreadable', code: 'import-vault-shape', text: 'it is too large to read' }
+      return { kind: 'unreadable', code: 'import-vault-shape', text: 'the secret is too large to read' }
     throw error
   }
 }
@@ -78,7 +89,7 @@ export async function readRawSecret(client: VaultClient, path: string, options: 
 async function readPlain(client: VaultClient, path: string, { mount, signal }: ReadOptions): Promise<RawSecret> {
   const data = await readPlainSecret(client, mount, path, signal, true)
   if (data === undefined) return { kind: 'absent' }
-  // These are the fields of KV version 2's metadata, so the mount is of that version and was read below metadata/.
+  // These fields belong to KV version 2 metadata, so the mount is really version 2 and the path is under metadata/.
   const { versions, current_version: current } = data.reveal()
   if (typeof versions === 'object' && typeof current === 'number') throw otherVersion(mount, 2)
   const newest = { version: 0, createdAt: undefined, data }

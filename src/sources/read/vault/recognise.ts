@@ -1,32 +1,37 @@
 /**
- * Decides whether a path of another Vault is a connection, a variable or a secret, by the folders in which Airflow's
- * backend looks. Pure.
+ * Classifies a path in the source Vault as a connection, a variable or a secret, based on the folders that Airflow's
+ * backend reads. Pure.
  *
- * It also recognises the most common mistake. Clients put the mount and KV's own `data/` in front of every path, and
- * somebody gave one a path that had them already. Such a secret is where no backend asks for it.
+ * It also detects the most common mistake: clients prepend the mount and `data/` to every path, so passing a path that
+ * already includes them duplicates the prefix. No backend ever finds such a secret.
  */
 
 export interface SourceFolders {
-  /** Below the mount, as in Airflow's backend_kwargs; undefined or empty: there are none. */
+  /**
+   * The folder relative to the mount, as in Airflow's backend_kwargs. Undefined or empty if the source has no entries
+   * of this kind.
+   */
   readonly connections?: string | undefined
   readonly variables?: string | undefined
-  /** Secrets of projects: `<projects>/<project>/<name>`. */
+  /** The folder of service secrets, which are stored at `<projects>/<project>/<name>`. */
   readonly projects?: string | undefined
 }
 
-/** `secrets`: there are no connections and variables, so every path is a secret. */
+/** The layout of the source. `secrets` means that it has no connections or variables, so every path is a secret. */
 export type SourceLayout = SourceFolders | 'secrets'
 
 export interface Recognised {
   readonly kind: 'connection' | 'variable' | 'secret'
   readonly id: string
-  /** What stands in the path once too often: `secret/`. */
+  /** The duplicated prefix in the path, such as `secret/`, if there is one. */
   readonly superfluous: string | undefined
 }
 
 export interface RecogniseOptions {
   readonly mount: string
-  /** The folder that was read; ids of secrets outside of the layout begin below it. */
+  /**
+   * The folder that was read. A secret outside the layout's folders gets its path relative to this folder as its id.
+   */
   readonly prefix: string
   readonly layout: SourceLayout
 }
@@ -46,7 +51,10 @@ interface Folder {
   readonly path: string
 }
 
-/** The longest first: `airflow` may hold connections and `airflow/variables` variables. */
+/**
+ * Returns the folders, longest path first, because they may be nested: connections in `airflow` and variables in
+ * `airflow/variables`.
+ */
 function foldersOf({ connections, variables, projects }: SourceFolders): Folder[] {
   const given: [Recognised['kind'], string | undefined][] = [
     ['connection', connections],

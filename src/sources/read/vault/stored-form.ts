@@ -1,10 +1,10 @@
 /**
- * Converts an object of another Vault to the form in which Plenum stores it, with notes on what that changes. Pure.
+ * Converts an entry from the source Vault to the format that Plenum stores, with notes about any changes. Pure.
  *
- * The object is read as Airflow's backend reads it (provider 4.7.2 and later). Keys that no connection has would make
- * Airflow lose the connection, so they are removed first.
+ * The entry is parsed as Airflow's backend parses it (provider 4.7.2 and later). Unknown keys are removed first,
+ * because they would make Airflow fail to load the connection.
  *
- * Invariant: notes and reasons name fields and types, never a value. A connection's type is no secret.
+ * Invariant: notes and reasons mention fields and types but never a value. A connection's type is not secret.
  */
 import {
   CONNECTION_FIELDS,
@@ -47,17 +47,17 @@ export function storedForm(
 }
 
 const KNOWN: ReadonlySet<string> = new Set([...CONNECTION_FIELDS, 'uri', 'conn_uri'])
-const FILL_IN = 'correct it in the source, or import it from where Airflow has it'
+const FILL_IN = 'fix the entry in the source Vault, or import it from the source that Airflow actually uses'
 
 function connectionForm(id: string, record: JsonObject): StoredForm {
   const { kept, notes } = withoutStrangers(withPlainNumbers(record))
-  if (Object.values(kept).every(isEmpty)) return refused('it has none of the fields of a connection', FILL_IN)
+  if (Object.values(kept).every(isEmpty)) return refused('the secret has no connection fields', FILL_IN)
   const reading = readStoredConnection(id, sensitive(kept), 'json')
-  if (reading.kind === 'lost') return refused(`Airflow cannot read it: ${reading.reason}`, FILL_IN)
+  if (reading.kind === 'lost') return refused(`Airflow cannot read the connection: ${reading.reason}`, FILL_IN)
   if (reading.kind === 'variable') throw new Error('a connection was read as a variable')
   const { connection } = reading
   const { texts, objects } = textsOf(connection)
-  if (objects.length > 0) return refused(`${list(objects)} should be text and is not`, FILL_IN)
+  if (objects.length > 0) return refused(`expected a string for ${list(objects)}`, FILL_IN)
   const ownExtra = ownText(kept)
   const stored = storedConnection({
     connId: id,
@@ -79,8 +79,9 @@ function connectionForm(id: string, record: JsonObject): StoredForm {
 }
 
 /**
- * Airflow accepts `443.0` as a port, so it becomes a plain number. An `extra` with numbers that would change becomes
- * text, as from every source: version 2 of a real Vault keeps such numbers only in a text.
+ * Normalises the numbers in a connection. A port such as `443.0`, which Airflow accepts, becomes a plain number. An
+ * `extra` whose numbers would change becomes a JSON string, as for every source, because HashiCorp Vault's KV version 2
+ * preserves such numbers only inside a string.
  */
 function withPlainNumbers({ port, extra, ...record }: JsonObject): JsonObject {
   const written = exactNumberText(port)
@@ -93,31 +94,34 @@ function withPlainNumbers({ port, extra, ...record }: JsonObject): JsonObject {
 }
 
 /**
- * The record without the keys that make Airflow lose it. `conn_uri` wins over everything beside it, but an empty one is
- * an unknown key to Airflow.
+ * Removes the keys that would make Airflow fail to load the connection. A `conn_uri` overrides all other keys, but
+ * Airflow treats an empty `conn_uri` as an unknown key.
  */
 function withoutStrangers(record: JsonObject): { readonly kept: JsonObject; readonly notes: Note[] } {
   const uri = record['conn_uri']
   if (uri !== undefined && !isEmpty(uri)) {
     const beside = Object.keys(record).filter((key) => key !== 'conn_uri')
-    const text = `${list(beside)} beside conn_uri: Airflow does not read it, and it is not imported`
+    const text = `${list(beside)} not imported: Airflow ignores all other fields when conn_uri is set`
     return { kept: { conn_uri: uri }, notes: beside.length === 0 ? [] : [{ kind: 'kept-aside', text }] }
   }
-  const strange = Object.keys(record).filter((key) => !KNOWN.has(key) || key === 'conn_uri')
-  const kept = Object.fromEntries(Object.entries(record).filter(([key]) => !strange.includes(key)))
-  const text = `${list(strange)} is no field of a connection: Airflow loses this connection because of it; it is not imported`
-  return { kept, notes: strange.length === 0 ? [] : [{ kind: 'kept-aside', text }] }
+  const unknownKeys = Object.keys(record).filter((key) => !KNOWN.has(key) || key === 'conn_uri')
+  const kept = Object.fromEntries(Object.entries(record).filter(([key]) => !unknownKeys.includes(key)))
+  const text = `${list(unknownKeys)} not imported: unknown connection fields make Airflow fail to load the connection`
+  return { kept, notes: unknownKeys.length === 0 ? [] : [{ kind: 'kept-aside', text }] }
 }
 
 const TEXT_FIELDS = ['conn_type', 'description', 'host', 'login', 'schema'] as const
 
 interface Texts {
   readonly texts: ReadonlyMap<ConnectionField, string>
-  /** Fields that hold a list or a mapping. */
+  /** The fields that contain a list or a mapping instead of a string. */
   readonly objects: readonly string[]
 }
 
-/** The fields that should be text. Airflow passes on a number as it is, and every hook uses it as text. */
+/**
+ * Converts the connection's string fields to strings. Airflow passes a number through unchanged, and every hook uses it
+ * as a string.
+ */
 function textsOf(connection: ReadConnection): Texts {
   const { connType, description, host, login, schema } = connection
   const values = { conn_type: connType, description, host, login, schema }
@@ -139,26 +143,32 @@ function readingNotes(kept: JsonObject, connection: ReadConnection, isOwnExtra: 
   if (kept['conn_uri'] !== undefined || kept['uri'] !== undefined) notes.push(URI)
   const { conn_type: type, port } = kept
   if (typeof type === 'string' && type !== normalizeConnType(type)) {
-    notes.push(normalised(`its type is read as ${normalizedTypeText(type)}`))
+    notes.push(normalised(`the type is read as ${normalizedTypeText(type)}`))
   }
   if (typeof port === 'string' && connection.port !== undefined) {
-    notes.push(normalised('its port is text and is stored as a number, as Airflow reads it'))
+    notes.push(normalised('the port is converted from a string to a number, as Airflow does'))
   }
   const numbers = TEXT_FIELDS.filter((field) => {
     const value = kept[field]
     return typeof value === 'number' || typeof value === 'boolean' || exactNumberText(value) !== undefined
   })
-  if (numbers.length > 0) notes.push(normalised(`${list(numbers)} is not text and is stored as text`))
-  if (isOwnExtra) notes.push(normalised('its extra is kept as a text: in an object its numbers would change'))
+  if (numbers.length > 0) notes.push(normalised(`non-string fields are stored as strings: ${list(numbers)}`))
+  if (isOwnExtra)
+    notes.push(
+      normalised('the extra is stored as a JSON string, because storing it as an object would change its numbers'),
+    )
   return notes
 }
 
 const URI: Note = {
   kind: 'lossy',
-  text: 'it is a URI, which has no description, no upper case in a host, and only texts in a plain query; it is stored as the eight fields of a connection',
+  text: 'the connection is a URI, which cannot have a description, upper case in the host, or non-string query values; it is stored as the eight connection fields',
 }
 
-/** The text of an `extra`, alone or in a URI, if it has numbers that JavaScript cannot keep. */
+/**
+ * Returns the JSON string of the `extra` (from the field or the URI) if it has numbers that JavaScript cannot represent
+ * exactly.
+ */
 function ownText({ extra, uri, conn_uri: connUri }: JsonObject): string | undefined {
   const written = connUri ?? uri
   const text = typeof written === 'string' ? uriExtraText(written) : extra
@@ -168,17 +178,20 @@ function ownText({ extra, uri, conn_uri: connUri }: JsonObject): string | undefi
 function variableForm(record: JsonObject): StoredForm {
   const { value } = record
   if (value === undefined || value === null) {
-    return refused('it has no "value", and Airflow finds nothing', 'put the text under the key "value" in the source')
+    return refused(
+      'the secret has no "value" key, so Airflow does not find the variable',
+      'store the variable under the key "value" in the source Vault',
+    )
   }
   const beside = Object.keys(record).filter((key) => key !== 'value')
   const notes: Note[] = []
   if (beside.length > 0) {
     notes.push({
       kind: 'kept-aside',
-      text: `${list(beside)} beside value: Airflow does not read it; it is not imported`,
+      text: `${list(beside)} not imported: Airflow reads only the "value" key of a variable`,
     })
   }
-  if (typeof value !== 'string') notes.push(normalised('its value is not text and is stored as JSON text'))
+  if (typeof value !== 'string') notes.push(normalised('the value is not a string, so it is stored as a JSON string'))
   const text = typeof value === 'string' ? value : exactJsonText(value)
   return { kind: 'stored', data: storedVariable(sensitive(text)), description: undefined, notes }
 }

@@ -1,4 +1,6 @@
-/** Reads the values of a Helm chart, and the settings in any other YAML or JSON: manifests, CI jobs, dev containers. */
+/**
+ * Reads Helm chart values, and settings in any other YAML or JSON file, such as manifests, CI jobs and dev containers.
+ */
 import type { FileFacts, Setting } from '../facts.ts'
 import { settingName } from './settings-files.ts'
 import type { Tree } from './tree.ts'
@@ -8,7 +10,7 @@ export const CHART_KEYS: Readonly<Record<string, string>> = {
   webserverSecretKey: 'AIRFLOW__WEBSERVER__SECRET_KEY',
   apiSecretKey: 'AIRFLOW__API__SECRET_KEY',
   jwtSecret: 'AIRFLOW__API_AUTH__JWT_SECRET',
-  // Bitnami's chart.
+  // Keys used by Bitnami's chart.
   'auth.fernetKey': 'AIRFLOW__CORE__FERNET_KEY',
   'auth.secretKey': 'AIRFLOW__WEBSERVER__SECRET_KEY',
   'auth.jwtSecretKey': 'AIRFLOW__API_AUTH__JWT_SECRET',
@@ -17,14 +19,14 @@ const COMPONENT = /^(?:scheduler|workers|webserver|apiServer|triggerer|dagProces
 export const SETTING: RegExp = /^(?:_?AIRFLOW|VAULT|BAO|_PIP)_\w+$/
 
 export function readValues(tree: Tree, isChart: boolean, into: FileFacts): void {
-  // Below the name of the chart stand its values if another chart depends on it.
+  // When a chart is a dependency of another chart, its values are nested under its name.
   if (isChart)
     for (const chart of [tree, tree.get('airflow'), tree.get('vault'), tree.get('openbao')]) readChart(chart, into)
   into.settings.push(...settingsBelow(tree, isChart ? 'helm' : 'yaml', undefined))
 }
 
 function* settingsBelow(tree: Tree, source: Setting['source'], service: string | undefined): Generator<Setting> {
-  // The `data` of a Secret is base64, which `kubernetes.ts` decodes, and that of a SealedSecret is encrypted.
+  // Skip Secrets, whose `data` is base64 and is decoded in `kubernetes.ts`, and SealedSecrets, whose data is encrypted.
   if (tree.get('kind').text.endsWith('Secret')) return
   const name = tree.get('name').text || tree.get('envName').text
   if (SETTING.test(name)) {
@@ -48,7 +50,7 @@ export function isBitnami(chart: Tree): boolean {
 
 function readChart(chart: Tree, into: FileFacts): void {
   for (const [key, name] of Object.entries(CHART_KEYS)) {
-    // Other charts have an `auth.secretKey` too.
+    // Other charts also have an `auth.secretKey`, so read `auth.*` keys only from Bitnami's chart.
     if (key.startsWith('auth.') && !isBitnami(chart)) continue
     const { text: value, at } = key.split('.').reduce((tree, part) => tree.get(part), chart)
     if (value !== '') into.settings.push({ name, value, at, source: 'helm' })
@@ -56,7 +58,7 @@ function readChart(chart: Tree, into: FileFacts): void {
   for (const [section, options] of chart.get('config').entries) {
     for (const [option, { text, at, kind }] of options.entries) {
       const value = text.trim()
-      const fault = value.includes('\n') || kind === 'map' ? 'the chart needs it as a text of one line' : undefined
+      const fault = value.includes('\n') || kind === 'map' ? 'the chart requires a single-line string' : undefined
       if (kind !== undefined)
         into.settings.push({ name: settingName(section, option), value, at, source: 'helm', fault })
     }

@@ -1,6 +1,6 @@
 /**
- * Reads shell commands, wherever they stand: in scripts, Makefiles, CI jobs and compose files. It knows those that set up
- * Airflow, fill Vault or create a Kubernetes Secret. Nothing is run, and a variable stays a reference.
+ * Reads shell commands in scripts, Makefiles, CI jobs and compose files. Recognizes commands that configure Airflow,
+ * write to Vault or create a Kubernetes Secret. Commands are never run, and variables are not expanded.
  */
 import { isSecretName } from '../../../../airflow/detect/index.ts'
 import type { FilePlace } from '../../../../base/findings/index.ts'
@@ -9,7 +9,7 @@ import { loginOf } from '../values.ts'
 import { holderOf, readChartValue, readLiteral } from './keys.ts'
 
 const WORD = /(?:\$\{\{[^{}]*\}\}|[^\s"'\\;|&]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+|[;|&]/g
-/** No command that people write is longer. */
+/** Commands are truncated to this length, which no hand-written command exceeds. */
 const MAX_LENGTH = 10_000
 
 export function unquoted(word: string): string {
@@ -26,7 +26,8 @@ export function readCommands(file: string, text: string, into: FileFacts): void 
     const at = { file, line: index + 1, column: 1 }
     let command = lines[index] ?? ''
     if (/^\s*(?:#|@?echo [^;&|]*$)/.test(command)) continue
-    // A line goes on after a backslash, within the quotes of JSON, and with options in a folded text of YAML.
+    // A command continues on the next line after a backslash, inside quoted JSON, or when that line starts with an
+    // option (as in folded YAML).
     while (
       command.length < MAX_LENGTH &&
       index + 1 < lines.length &&
@@ -57,7 +58,7 @@ export function readCommand(whole: string, at: FilePlace, into: FileFacts): void
   }
   for (const words of after(/\bairflow +connections +add /)) {
     const { options, plain } = parted(words)
-    // Behind the options, a stray word may be a part of the password.
+    // A stray word after the options may be part of the password, so it must not be used as the id.
     const id = (plain.length === 1 || plain[0] === words[0] ? plain[0] : undefined) ?? 'a connection'
     const text =
       options.get('conn-password') ?? loginOf(options.get('conn-uri') ?? options.get('conn-json') ?? '').password
@@ -97,7 +98,7 @@ export function readCommand(whole: string, at: FilePlace, into: FileFacts): void
 
 const isId = (word: string): boolean => /^[\w./-]+$/.test(word)
 
-/** The values of an option that may be repeated. */
+/** Returns all the values of a repeatable option. */
 function valuesOf(words: readonly string[], option: RegExp): string[] {
   return words.flatMap((word, index) => (option.test(word) ? word.replace(option, '') || (words[index + 1] ?? '') : []))
 }

@@ -1,11 +1,11 @@
-/** Reads one compose file as it is written. Anchors are resolved; other files are read on their own. */
+/** Reads a single compose file. YAML anchors are resolved, but other compose files are not merged in. */
 import { posix } from 'node:path'
 import type { FilePlace } from '../../../../base/findings/index.ts'
 import type { FileFacts, NeededPath, Setting } from '../facts.ts'
 import { filledIn } from '../values.ts'
 import type { Tree } from './tree.ts'
 
-/** `known` has the variables of the `.env` beside the file. */
+/** Adds the file's services to `into`. `known` contains the variables from the `.env` file next to it. */
 export function readCompose(tree: Tree, known: ReadonlyMap<string, string>, into: FileFacts): void {
   const filled = ({ text }: Tree): string => filledIn(text, known)
   for (const [name, service] of tree.get('services').entries) {
@@ -56,7 +56,7 @@ export function readCompose(tree: Tree, known: ReadonlyMap<string, string>, into
 
 function neededPaths(service: Tree, filled: (tree: Tree) => string): NeededPath[] {
   const needed = (kind: NeededPath['kind'], folder: string, path: string, at: FilePlace): NeededPath[] =>
-    // A variable, a URL, a home folder or a path of Windows cannot be checked.
+    // Skip paths that cannot be checked: those with a variable, URLs, paths in a home folder and Windows paths.
     /[$:\\]|\{\{|^~|^github\.com\//.test(path)
       ? []
       : [{ kind, path: posix.join(posix.isAbsolute(path) ? '' : folder, path).replace(/(?<=.)\/$/, ''), at }]
@@ -88,7 +88,10 @@ function wordsOf({ items }: Tree): string {
   return items.map(({ text }) => text).join(' ')
 }
 
-/** A name alone is passed on from the host, and left out if it is not set there: it is never empty by accident. */
+/**
+ * Returns the name-value pairs of a compose map or list. Compose passes a bare name through from the host, or omits it
+ * if it is unset there, so a bare name is treated as a reference and not as an empty value.
+ */
 function pairsOf({ entries, items }: Tree): { name: string; value: string; at: FilePlace }[] {
   const passedOn = (name: string): string => `\${${name}?}`
   return [

@@ -1,15 +1,21 @@
-/** Finds secrets that are written under a well-known name in DAG code, and in the YAML files beside it. */
+/** Finds hard-coded secrets with well-known names such as `password`, in DAG code and in the YAML files next to it. */
 import type { FilePlace } from '../../../../base/findings/index.ts'
 import type { FileFacts } from '../facts.ts'
 import { type Tree, treesOf } from './tree.ts'
 
 const NAME = /(?:^|[_-])(?:password|passwd|secret_key|secret_access_key|client_secret|api_key|access_token)$/i
 const MENTION = /passw|secret|api_key|access_token/i
-/** Text, a format, or the name of a secret such as `DB_PASSWORD`, `dbPassword` or `prod/db-login`. */
+/**
+ * Matches values that are not secrets: prose, format strings, and names of secrets such as `DB_PASSWORD`, `dbPassword`
+ * or `prod/db-login`.
+ */
 const NO_SECRET =
   /\s|\{.*\}|%s|^[A-Z][A-Z\d]*(?:_[A-Z\d]+)+$|^[A-Za-z]+\d?(?:[-_./]+[A-Za-z]+\d?)+$|^[a-z]+(?:[A-Z][a-z]+)+$|^.{0,3}$/
 
-/** Comments and other strings are matched too, so that nothing is found inside them. */
+/**
+ * Matches a string literal assigned to a name or key. Also consumes comments and other strings, so that nothing inside
+ * them is matched.
+ */
 const PYTHON = new RegExp(
   [
     `#.*|"""[^]*?"""|'''[^]*?'''`,
@@ -19,7 +25,10 @@ const PYTHON = new RegExp(
   'gm',
 )
 
-/** `code`: the DAG files and what they import. A place that another reader has reported is left out. */
+/**
+ * Adds hard-coded secrets to `into.passwords`, skipping those already found. `code` lists the DAG files and the files
+ * that they import.
+ */
 export function readDagLiterals(
   code: readonly string[],
   paths: readonly string[],
@@ -46,7 +55,7 @@ export function readDagLiterals(
   }
   for (const file of paths.filter((path) => /(?:^|\/)dags\/.*\.ya?ml$/.test(path))) {
     const text = read(file) ?? ''
-    // Such a file may be a template, so what does not parse is no finding.
+    // These YAML files may be templates, so parse errors are not reported.
     if (MENTION.test(text)) for (const tree of treesOf(file, text, [])) walk(tree)
   }
 }

@@ -1,4 +1,4 @@
-/** Reads a Dockerfile: its base images, settings, build arguments and the user that the last stage ends with. */
+/** Reads a Dockerfile's base images, settings and build arguments, and the final user of its last stage. */
 import { instructionsOf } from '../../../../sources/read/compose/dockerfile-lines.ts'
 import { dockerWords } from '../../../../sources/read/compose/dockerfile-words.ts'
 import type { FileFacts, Written } from '../facts.ts'
@@ -37,5 +37,8 @@ export function readDockerfile(file: string, text: string, into: FileFacts): voi
   if (stage.user !== undefined) into.users.push(stage.user)
 }
 
-/** Variables serve here for images, versions and users. Without a limit, each line could double the one before it. */
+/**
+ * Limits the expanded length of a variable, which could otherwise double with each line. Variables are only expanded
+ * for images, versions and users, which are short.
+ */
 const MAX_NAME_LENGTH = 1000

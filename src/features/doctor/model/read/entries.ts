@@ -1,6 +1,6 @@
 /**
- * Reads the files that list connections and variables: exports of Airflow, airflow_settings.yaml and plenum.yaml. Of the
- * last it takes names and places alone, so a hub whose values are not at hand can be examined too.
+ * Reads the files that list connections and variables: Airflow exports, airflow_settings.yaml and plenum.yaml. Only
+ * names and locations are read from plenum.yaml, so a hub can be checked even when its values are unavailable.
  */
 import { posix } from 'node:path'
 import { isSecretName } from '../../../../airflow/detect/index.ts'

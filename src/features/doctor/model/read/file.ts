@@ -1,4 +1,6 @@
-/** Tells by its name what a file is, and hands it to its reader. Files of other kinds are never opened. */
+/**
+ * Determines a file's kind from its name and passes it to the matching reader. Files of unknown kinds are never opened.
+ */
 import { posix } from 'node:path'
 import { kindOf } from '../../../../sources/read/compose/file-kind.ts'
 import { withoutComments } from '../../../../sources/read/compose/json-comments.ts'
@@ -14,7 +16,7 @@ import { readKubernetes } from './kubernetes.ts'
 import { documentsOf, Tree, treesOf } from './tree.ts'
 import { readListeners, readTerraform } from './vault-files.ts'
 
-/** The first that fits counts. */
+/** File name patterns for each kind. The first match wins. */
 const KINDS: readonly (readonly [Kind, RegExp])[] = [
   ['hub', /(?:^|\/)plenum\.yaml$/],
   ['export', /(?:connections|variables|airflow_settings)[^/]*\.(?:json|ya?ml)$/i],
@@ -28,7 +30,7 @@ const KINDS: readonly (readonly [Kind, RegExp])[] = [
   ],
   ['terraform', /\.tf$/],
   ['listeners', /\.hcl$|(?:vault|bao)(?:[^/]*|\/(?:config\/)?[^/]*)\.json$/],
-  // Other JSON is mostly data.
+  // Only JSON files with these paths are read, because other JSON files are mostly data.
   ['secrets', /secret[^/]*\.json$|(?:^|\/)(?:k8s|kubernetes|manifests|deploy)\/.*\.json$/i],
 ]
 
@@ -79,7 +81,7 @@ const READERS = {
   dockerfile: readDockerfile,
 }
 
-/** What the text of a file shows if it may be about Airflow, or has a Kubernetes Secret. */
+/** Matches the contents of a file that may configure Airflow or contain a Kubernetes Secret. */
 const OF_INTEREST =
   /airflow|vault|bao|fernet|sql_alchemy_conn|backend_kwargs|^secretGenerator:|^services:|\b(?:webserverSecretKey|apiSecretKey|metadataConnection|resultBackendConnection|brokerUrl|defaultUser|extraSecrets|gitSync)\b/im
 const SECRET_MANIFEST = /\bkind["']?: *["']?Secret\b/
@@ -92,7 +94,7 @@ function readYaml(file: string, text: string, into: FileFacts): void {
   }
   readCommands(file, text, into)
   readListeners(file, text, into)
-  // A template of a chart is no YAML before Helm has filled it in.
+  // A chart template is not valid YAML until Helm renders it.
   if (/(?:^|\/)templates\//.test(file) && text.includes('{{')) {
     readSecretManifests(file, text, into, MANIFEST_WITH_KEYS)
     return
@@ -102,15 +104,15 @@ function readYaml(file: string, text: string, into: FileFacts): void {
     const tree = new Tree(node, { file, line: 1, column: 1 })
     readGenerators(tree, into)
     if (tree.get('services').kind !== 'map') return true
-    const beside = posix.join(posix.dirname(file), '.env')
-    const known = into.settings.filter(({ at }) => at.file === beside)
+    const envFile = posix.join(posix.dirname(file), '.env')
+    const known = into.settings.filter(({ at }) => at.file === envFile)
     readCompose(tree, new Map(known.map(({ name, value }) => [name, value])), into)
     return false
   })
   readKubernetes(file, rest, into)
 }
 
-/** For a file in which nothing but Secrets and ConfigMaps count. It may be a template. */
+/** Reads only the Secrets and ConfigMaps in a file, which may be a Helm template. */
 function readSecretManifests(file: string, text: string, into: FileFacts, kinds = SECRET_MANIFEST): void {
   if (!kinds.test(text)) return
   const plain = file.endsWith('.json') ? text : withoutTemplates(text)
@@ -118,12 +120,12 @@ function readSecretManifests(file: string, text: string, into: FileFacts, kinds 
   readKubernetes(file, documentsOf(file, plain, unread), into, 'secrets')
 }
 
-/** Makes comments of lines such as `{{- if … }}`, so that both branches are read. */
+/** Replaces lines such as `{{- if … }}` with comments, so that both branches are read. */
 function withoutControlLines(text: string): string {
   return text.replaceAll(/^( *)\{\{-? *(?:if|else|end|range|with)\b[^{}]*\}\} *$/gm, '$1#')
 }
 
-/** Makes YAML of a chart's template. */
+/** Replaces the template expressions in a Helm template so that it parses as YAML. */
 function withoutTemplates(text: string): string {
   return text
     .replaceAll(/^( *)(?:\{\{(?:(?!\}\}).)*\}\} *)+$/gm, '$1#')
@@ -132,7 +134,7 @@ function withoutTemplates(text: string): string {
     )
 }
 
-/** Gives the forms of Poetry, Pipenv and lock files as pip has them: `name==version`. */
+/** Reads package requirements, converting Poetry, Pipenv and lock file syntax to pip's `name==version`. */
 function readPackages(file: string, text: string, into: FileFacts): void {
   const isLock = file.endsWith('.lock')
   for (const [index, line] of text
@@ -140,13 +142,13 @@ function readPackages(file: string, text: string, into: FileFacts): void {
     .split('\n')
     .entries()) {
     if (isLock && !/^[\w-]+==/.test(line)) continue
-    const said = line
+    const requirement = line
       .replace(/(?:^|\s)#.*/, '')
       .replace(
         /^([\w-]+) *= *(?:\{.*version *= *)?"(?:[~^]?(\d)|([<>=]))/,
         (_, name: string, digit?: string, sign?: string) => `${name}${sign ?? `==${digit}`}`,
       )
-    if (/airflow|cryptography|constraint/i.test(said))
-      into.packages.push({ text: said, at: { file, line: index + 1, column: 1 } })
+    if (/airflow|cryptography|constraint/i.test(requirement))
+      into.packages.push({ text: requirement, at: { file, line: index + 1, column: 1 } })
   }
 }

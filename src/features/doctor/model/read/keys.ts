@@ -1,4 +1,7 @@
-/** Judges a name with its value where only committed secrets count: in ConfigMaps, Kustomize, `kubectl` and `helm`. */
+/**
+ * Reads name-value pairs that are only checked for committed secrets: those in ConfigMaps, Kustomize files, and
+ * `kubectl` and `helm` commands.
+ */
 import { classifyName, isSecretName } from '../../../../airflow/detect/index.ts'
 import { SENSITIVE_OPTIONS } from '../../../../airflow/index.ts'
 import type { FilePlace } from '../../../../base/findings/index.ts'
@@ -9,7 +12,7 @@ import { CHART_KEYS, SETTING } from './chart.ts'
 import { cfgSettings, settingName } from './settings-files.ts'
 import type { Tree } from './tree.ts'
 
-/** Other rules know where these have their secret. */
+/** Names that have a dedicated rule, which knows where the secret is in the value. */
 const HAS_RULE =
   /^AIRFLOW_CONN_|^VAULT_(?:TOKEN|SECRET_ID)$|^AIRFLOW_.*(?:FERNET_KEY|SECRET_KEY|JWT_SECRET|SQL_ALCHEMY_CONN|BROKER_URL|RESULT_BACKEND|BACKEND_KWARG\w*)$/
 
@@ -17,7 +20,10 @@ export function hasRule(name: string): boolean {
   return HAS_RULE.test(name) || (name.startsWith('AIRFLOW_VAR_') && isSecretName(name))
 }
 
-/** The password in a URL or in JSON, or the text itself if its name or its form shows a secret. */
+/**
+ * Extracts the secret from a value: the password in a URL or JSON object, or the whole value if its name or format
+ * indicates a secret.
+ */
 export function secretIn(name: string, text: string): { readonly text: string; readonly host?: string } | undefined {
   const { password, host } = loginOf(text)
   if (password !== '') return { text: password, host }
@@ -25,10 +31,10 @@ export function secretIn(name: string, text: string): { readonly text: string; r
   return kind === 'secret' && (isSecretName(name) || !because.includes('random')) ? { text } : undefined
 }
 
-/** `holder` is such as `Secret db`. */
+/** Reads one key of a Secret or ConfigMap. `holder` names that object, for example `Secret db`. */
 export function readKey(key: string, value: string, at: FilePlace, holder: string, into: FileFacts): void {
   if (key.endsWith('.cfg')) {
-    // The block starts on the line after its key.
+    // The embedded file starts on the line after its key.
     for (const one of cfgSettings(at.file, value))
       into.nestedSettings.push({ ...one, source: 'yaml', at: { ...one.at, line: at.line + one.at.line } })
     return
@@ -39,7 +45,10 @@ export function readKey(key: string, value: string, at: FilePlace, holder: strin
   if (secret !== undefined) into.passwords.push({ id: key, ...secret, at, holder, belongsIn: 'cluster' })
 }
 
-/** The variable for a key such as `sql_alchemy_conn`. Many programs have a `secret_key`. */
+/**
+ * Returns the Airflow environment variable for a key such as `sql_alchemy_conn`. `secret_key` is not mapped, because
+ * many other programs use that name.
+ */
 function optionNamed(key: string): string | undefined {
   const own = key.toLowerCase().replaceAll('-', '_')
   if (!/^(?:sql_alchemy_conn|broker_url|result_backend|fernet_key)$/.test(own)) return undefined
@@ -47,7 +56,7 @@ function optionNamed(key: string): string | undefined {
   return section && settingName(section, own)
 }
 
-/** Reads `KEY=VALUE`, as Kustomize and `kubectl --from-literal` take it. */
+/** Reads a `KEY=VALUE` literal, as used by Kustomize and `kubectl --from-literal`. */
 export function readLiteral(literal: string, at: FilePlace, holder: string, into: FileFacts): void {
   const [, key, , value = ''] = /^([\w.-]+)=(["']?)(.*)\2$/s.exec(literal.trim()) ?? []
   if (key !== undefined) readKey(key, value, at, holder, into)
@@ -63,12 +72,15 @@ export function readGenerators(kustomization: Tree, into: FileFacts): void {
         readLiteral(text, at, holderOf(kind, generator.get('name').text), into)
 }
 
-/** A name that is computed is left out. */
+/** Returns a label such as `Secret db`. The name is omitted if it is computed from a variable or template. */
 export function holderOf(kind: 'Secret' | 'ConfigMap', name: string): string {
   return /^[a-z\d.-]+$/.test(name) ? `${kind} ${name}` : `a ${kind}`
 }
 
-/** Reads one `path=value` of `helm --set`. Most values of a chart with `secret` in their path only name one. */
+/**
+ * Reads one `path=value` argument of `helm --set`. Having `secret` in the path does not make a value secret, because
+ * most such values are the name of a Secret.
+ */
 export function readChartValue(path: string, value: string, at: FilePlace, into: FileFacts): void {
   const keys = path.split('.')
   const last = keys.at(-1) ?? ''

@@ -1,4 +1,7 @@
-/** Finds the settings and passwords in chart values and Kubernetes manifests, with the reader of `plenum import helm`. */
+/**
+ * Finds the settings and passwords in Helm values and Kubernetes manifests, using the same parser as `plenum import
+ * helm`.
+ */
 import type { FilePlace } from '../../../../base/findings/index.ts'
 import { SWITCHES } from '../../../../core/kubernetes/chart.ts'
 import type { Finding } from '../../../../sources/read/found.ts'
@@ -15,10 +18,10 @@ import { isBitnami, readValues, SETTING } from './chart.ts'
 import { hasRule, holderOf, readKey, secretIn } from './keys.ts'
 import { firstError, Tree } from './tree.ts'
 
-/** With `secrets`, only Secrets and ConfigMaps are read. */
+/** Adds the facts from these YAML documents to `into`. If `only` is `secrets`, reads only Secrets and ConfigMaps. */
 export function readKubernetes(file: string, documents: readonly YamlNode[], into: FileFacts, only?: 'secrets'): void {
   const findings: Finding[] = []
-  // Places are put together here, so the file is shown without a name.
+  // `shown` is empty because this module adds the file name to each location itself.
   const yaml = { shown: '', path: file, bytes: Buffer.alloc(0), documents, badLines: [] }
   const { values, manifests } = sortDocuments(yaml, findings)
   const first = into.settings.length
@@ -32,7 +35,7 @@ export function readKubernetes(file: string, documents: readonly YamlNode[], int
     readVariables(named, containers, 'yaml', into)
     for (const { name, value, placed, holder: own } of holder.keys) {
       if (value.kind === 'reference') continue
-      // `readValues` finds the variables of a ConfigMap.
+      // Skip a ConfigMap's Airflow settings when `readValues` will find them later.
       const isNew = name.endsWith('.cfg') || (own.kind !== 'secret' && (only !== undefined || !SETTING.test(name)))
       const text = (value.kind === 'text' ? value.value : value.written).reveal()
       if (isNew) readKey(name, text, placeOf(placed), holderOf('ConfigMap', own.name), into)
@@ -60,7 +63,8 @@ export function readKubernetes(file: string, documents: readonly YamlNode[], int
       findings.filter(({ code }) => code.startsWith('import-yaml')),
     ),
   )
-  // A setting is found again where its values are inside a manifest, or the other way round.
+  // Remove duplicates: a setting is found twice when Helm values are nested in a manifest, or a manifest is nested in
+  // Helm values.
   const seen = new Set<string>()
   for (const setting of into.settings.splice(first)) {
     const place = `${setting.name} ${setting.at.line}`
@@ -69,7 +73,7 @@ export function readKubernetes(file: string, documents: readonly YamlNode[], int
   }
 }
 
-/** The rule on keys reports these. */
+/** These keys are reported by the `encryption-key-in-repository` rule. */
 const KEYS = /^(?:fernetKey|webserverSecretKey|apiSecretKey|jwtSecret)$/
 
 function readChartSecrets(
@@ -101,7 +105,7 @@ function readChartSecrets(
         login.password === '' ? { text: text.reveal(), host } : { text: login.password, host: login.host }
       into.passwords.push({ id: `${prefix}${path}`, ...password, at: placeOf(spot), belongsIn: 'cluster' })
     }
-    // The lists of the User-Community chart.
+    // Read the `connections` and `variables` lists of the User-Community chart.
     for (const [kind, key, field] of LISTS) {
       for (const item of prefix === '' ? [] : tree.get(`${kind}s`).items) {
         const id = item.get(key).text
@@ -126,7 +130,10 @@ const LISTS = [
   ['variable', 'key', 'value'],
 ] as const
 
-/** `users`: the containers that may give a key another name. */
+/**
+ * Collects the settings and passwords in `all`. `users` lists the containers, which may expose a key under another
+ * name.
+ */
 function readVariables(
   all: readonly Given[],
   users: readonly GivenValues[],
@@ -154,7 +161,10 @@ function readVariables(
   }
 }
 
-/** Every key `password` or `pass`, whatever the chart. Below a key such as `existingSecret` it names a key of a Secret. */
+/**
+ * Yields every `password` or `pass` value in any chart. Skips those under a key such as `existingSecret`, where the
+ * value is the name of a key in a Secret.
+ */
 function* passwordsBelow(tree: Tree, path: string): Generator<Password> {
   for (const [key, child] of tree.entries) {
     if (/^pass(?:word)?$/.test(key) && child.text !== '')

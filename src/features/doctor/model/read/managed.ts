@@ -1,6 +1,6 @@
 /**
- * Finds the managed services that a project runs on, and the settings that its files give them. Terraform, CloudFormation
- * and CDK code are searched as text: what they compute is not known.
+ * Detects the managed Airflow services that a project runs on, and the settings that its files pass to them. Terraform,
+ * CloudFormation and CDK code is searched as text, so computed values are unknown.
  */
 import { environmentName, type ManagedService } from '../../../../airflow/index.ts'
 import type { FilePlace } from '../../../../base/findings/index.ts'
@@ -8,7 +8,7 @@ import { versionIn } from '../../../../sources/read/detected-version.ts'
 import type { ManagedFacts, ManagedSetting } from '../facts.ts'
 import { NOT_IN_USE } from '../places.ts'
 
-/** What shows that a project is deployed to a service, or uses the vendor's local copy of it. */
+/** Patterns that show that a project is deployed to a managed service, or uses the vendor's local runner. */
 const SIGNS: readonly (readonly [ManagedService, RegExp])[] = [
   ['mwaa', /^resource +"aws(?:cc)?_mwaa_environment"|^[ \t]*source *= *".*\bmwaa\b/m],
   [
@@ -25,7 +25,7 @@ const SIGNS: readonly (readonly [ManagedService, RegExp])[] = [
 ]
 
 const TEXT = /\.(?:tf|tfvars|hcl|ya?ml|sh|bash|mk)$|(?:^|\/)(?:Makefile|[Jj]ustfile|Jenkinsfile)$/
-/** Other JSON is data, and may be huge. */
+/** The JSON files to search. Other JSON files are data and may be huge. */
 const JSON_FILE =
   /(?:^|\/)composer\/[^/]+\/config\.json$|(?:mwaa|template|cloudformation|cfn|tfvars|options|flags)[^/]*\.json$|\.template$/i
 const CODE = /\.(?:py|ts|js)$/
@@ -58,13 +58,13 @@ function versionOf(text: string): string | undefined {
   return versionIn(named?.[1] ?? named?.[2] ?? '')
 }
 
-/** MWAA writes `secrets.backend`, and Composer `secrets-backend`. */
+/** Matches an Airflow option in MWAA's syntax (`secrets.backend`) or Composer's (`secrets-backend`). */
 const OPTION =
   /(?<![\w./-])(secrets|workers|core|database|celery|webserver|api|api_auth)([.-])([a-z_]+)\\?["']?[ \t]*[:=]/g
 const OPTION_LIST = /airflow[-_]?config(?:uration[-_]?options|_overrides|s\b)/i
 
 function* optionsIn(file: string, text: string): Generator<ManagedSetting> {
-  // The file that `plenum airflow config mwaa` writes has nothing but options.
+  // The file written by `plenum airflow config mwaa` contains only options, so it is recognized by its first key.
   if (!OPTION_LIST.test(text) && !/^\{\s*"secrets\.backend"/.test(text)) return
   for (const { 0: all, 1: section = '', 2: separator, 3: key = '', index } of text.matchAll(OPTION))
     yield {
@@ -88,7 +88,10 @@ function* variablesIn(file: string, text: string): Generator<ManagedSetting> {
 
 const MAX_VALUE = 8000
 
-/** The rest of a line, and the lines that belong to it: a heredoc, or those that are indented further. */
+/**
+ * Returns the rest of the line from `start`, plus its continuation lines: a heredoc, or lines that are indented
+ * further.
+ */
 function valueAt(text: string, start: number): string {
   const indentOf = (line: string): number => line.search(/\S|$/)
   const own = indentOf(text.slice(text.lastIndexOf('\n', start - 1) + 1, start))

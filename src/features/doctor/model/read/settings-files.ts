@@ -1,4 +1,4 @@
-/** Reads the two kinds of files that hold nothing but settings: environment files and airflow.cfg. */
+/** Reads the two kinds of files that contain only settings: environment files and airflow.cfg. */
 import { readSections } from '../../../../airflow/db/airflow-cfg.ts'
 import { parseEnvTemplates } from '../../../../sources/read/compose/env-file.ts'
 import { assignmentOf } from '../../../../sources/read/env-file/assignment.ts'
@@ -25,15 +25,15 @@ export function readCfg(file: string, text: string, into: FileFacts): void {
 export function* cfgSettings(file: string, text: string): Generator<Setting> {
   for (const [section, options] of readSections(text)) {
     for (const [option, { value, line, isCutOff }] of options) {
-      // Anything else is a part of the value above it, whose line was not indented.
+      // An invalid option name is really an unindented continuation line of the previous value.
       if (!/^\w+$/.test(option)) continue
-      const percent = value.replaceAll(/%%|%\(\w+\)s/g, '').includes('%') ? 'a % is not written as %%' : undefined
+      const percent = value.replaceAll(/%%|%\(\w+\)s/g, '').includes('%') ? 'a % is not escaped as %%' : undefined
       yield {
         name: settingName(section, option),
         value: value.replaceAll('%%', '%'),
         at: { file, line, column: 1 },
         source: 'cfg',
-        fault: isCutOff ? 'a line of it is not indented' : percent,
+        fault: isCutOff ? 'a continuation line is not indented' : percent,
       }
     }
   }

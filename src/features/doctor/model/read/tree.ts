@@ -1,4 +1,4 @@
-/** A view of a YAML or JSON tree in which every step is allowed: what is not there is empty. */
+/** A null-safe view of a YAML or JSON tree: looking up a missing key returns an empty node. */
 import type { FilePlace } from '../../../../base/findings/index.ts'
 import type { Finding } from '../../../../sources/read/found.ts'
 import type { MergedNode, Placed } from '../../../../sources/read/helm/merge.ts'
@@ -30,7 +30,7 @@ export class Tree {
     return this.#node?.kind === 'map' ? [...this.#node.entries].map(([key, item]) => [key, this.#child(item)]) : []
   }
 
-  /** A scalar counts as a list of one, as compose files have it. */
+  /** The items of a list. A scalar is treated as a one-item list, as in compose files. */
   get items(): Tree[] {
     if (this.#node?.kind === 'scalar') return [this]
     return this.#node?.kind === 'list' ? this.#node.items.map((item) => this.#child(item)) : []
@@ -46,7 +46,7 @@ export class Tree {
   }
 }
 
-/** The documents of a file. What does not parse is added to `unread`. */
+/** Parses the documents in a file. The first parse error, if any, is added to `unread`. */
 export function treesOf(file: string, text: string, unread: Written[]): Tree[] {
   return documentsOf(file, text, unread).map((node) => new Tree(node, { file, line: 1, column: 1 }))
 }
@@ -58,7 +58,9 @@ export function documentsOf(file: string, text: string, unread: Written[]): read
   return documents
 }
 
-/** The findings are of a file that is shown without a name. */
+/**
+ * Returns the first error, positioned in `file`. Expects findings whose `where` has a line and column but no file name.
+ */
 export function firstError(file: string, findings: readonly Finding[]): Written[] {
   return findings
     .filter(({ severity }) => severity === 'error')

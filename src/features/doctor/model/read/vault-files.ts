@@ -1,8 +1,11 @@
-/** Reads what sets Vault up: its listeners, and the secrets that Terraform or a script with hvac writes. */
+/** Reads Vault setup files: listener configuration, and the secrets written by Terraform or by hvac scripts. */
 import { pythonParser } from '../../../../sources/dags/index.ts'
 import type { FileFacts } from '../facts.ts'
 
-/** The configuration may be HCL or JSON, in a file of its own or inside a compose file. */
+/**
+ * Finds a Vault listener with TLS disabled. The configuration may be HCL or JSON, in its own file or inside a compose
+ * file.
+ */
 export function readListeners(file: string, text: string, into: FileFacts): void {
   const index = text
     .split('\n')
@@ -10,7 +13,10 @@ export function readListeners(file: string, text: string, into: FileFacts): void
   if (index !== -1) into.plainListeners.push({ file, line: index + 1, column: 1 })
 }
 
-/** Only literal paths count. Terraform's expressions are beyond the HCL that Vault and Plenum parse. */
+/**
+ * Finds the Vault secrets that Terraform writes. Only literal paths are read, because Plenum's HCL parser, like
+ * Vault's, does not support Terraform expressions.
+ */
 export function readTerraform(file: string, text: string, into: FileFacts): void {
   let line = 1
   for (const block of text.split(/^(?=\w)/m)) {
@@ -25,7 +31,7 @@ export function readTerraform(file: string, text: string, into: FileFacts): void
 
 export const SETS_VAULT_UP: RegExp = /create_or_update_secret|backend_kwargs/i
 
-/** Finds writes with hvac, and settings of the backend that are kept in a dict which nothing uses. */
+/** Finds secrets written with hvac, and dicts of secrets backend settings that are never used. */
 export async function readPythonSetUp(file: string, text: string, into: FileFacts): Promise<void> {
   const parse = await pythonParser()
   parse(text, (root) => {
@@ -54,7 +60,9 @@ export async function readPythonSetUp(file: string, text: string, into: FileFact
   })
 }
 
-/** The gaps of an f-string become references, as a shell has them. */
+/**
+ * Returns the contents of a Python string literal. Placeholders in an f-string become shell-style `${…}` references.
+ */
 function stringOf(code: string | undefined): string | undefined {
   return /^f?["']([^"']*)["']$/.exec(code ?? '')?.[1]?.replaceAll('{', '${')
 }

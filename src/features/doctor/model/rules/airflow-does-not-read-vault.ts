@@ -1,11 +1,11 @@
-/** A hub is of no use until Airflow has a secrets backend. */
+/** Reports a hub whose Airflow has no secrets backend configured, and therefore cannot read from Vault. */
 import { BACKEND, SERVICE_TITLES } from '../../../../airflow/index.ts'
 import { configHint, soleService } from '../managed.ts'
 import { isSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
 const ACCEPT =
-  'To accept this, begin plenum.yaml with `# plenum: ignore airflow-does-not-read-vault -- started with plenum run`'
+  'To suppress this finding, add `# plenum: ignore airflow-does-not-read-vault -- started with plenum run` as the first line of plenum.yaml'
 
 export const airflowDoesNotReadVault: Rule = {
   code: 'airflow-does-not-read-vault',
@@ -19,12 +19,12 @@ export const airflowDoesNotReadVault: Rule = {
         yield {
           at: { file: hubFile, line: 1, column: 1 },
           level: 'note',
-          text: `Airflow reads Vault only if the settings were loaded into ${SERVICE_TITLES[service]}, which Plenum cannot see`,
-          hint: `${configHint(service)}. Once they are loaded, begin plenum.yaml with \`# plenum: ignore airflow-does-not-read-vault -- set in the service\``,
+          text: `Plenum cannot check whether the secrets backend is configured in ${SERVICE_TITLES[service]}. Without it, Airflow does not read Vault`,
+          hint: `${configHint(service)}. After loading them into the service, add \`# plenum: ignore airflow-does-not-read-vault -- set in the service\` as the first line of plenum.yaml`,
         }
       return
     }
-    // An Airflow that no file here starts may get the setting from a shell, or from another repository.
+    // If no file in this project starts Airflow, the backend may be configured in a shell or in another repository.
     const isStartedHere =
       services.some(({ isAirflow, at }) => isAirflow && !isSample(at)) ||
       images.some(({ text, at }) => text.includes('astro') && !isSample(at))
@@ -32,9 +32,9 @@ export const airflowDoesNotReadVault: Rule = {
       at: { file: hubFile, line: 1, column: 1 },
       level: isStartedHere ? undefined : 'note',
       text: isStartedHere
-        ? 'Airflow does not read Vault yet: no file sets its secrets backend'
-        : 'Airflow reads Vault only if `plenum run` starts it, or its secrets backend is set outside this folder',
-      hint: hasAirflowImage ? undefined : `start it with \`plenum run -- airflow standalone\`. ${ACCEPT}`,
+        ? 'Airflow does not read Vault yet: no file configures a secrets backend'
+        : 'Airflow reads Vault only if you start it with `plenum run` or configure its secrets backend outside this folder',
+      hint: hasAirflowImage ? undefined : `start Airflow with \`plenum run -- airflow standalone\`. ${ACCEPT}`,
     }
   },
 }

@@ -1,4 +1,4 @@
-/** The class of the backend must exist, and its package must be installed. A project's own class is trusted. */
+/** Checks that the secrets backend class exists and that its package is installed. Custom classes are not checked. */
 import { BACKEND } from '../../../../airflow/index.ts'
 import { imageVersion } from '../../../../sources/read/detected-version.ts'
 import { CLASS_SETTING } from '../backends.ts'
@@ -27,22 +27,25 @@ export const backendClassNotLoadable: Rule = {
       const hit = { at, id: name, level: noteInSample(at) }
       if (path.startsWith('airflow.contrib.')) {
         const level = hit.level ?? (facts.airflow?.startsWith('3.') === true ? 'error' : 'warning')
-        yield { ...hit, level, text: `${name} names a class below airflow.contrib, which Airflow 3 no longer has` }
+        yield { ...hit, level, text: `${name} refers to a class in airflow.contrib, which was removed in Airflow 3` }
       } else if (known.includes(path)) {
         if (path === BACKEND && lacksProvider(facts))
-          yield { ...hit, text: 'nothing installs apache-airflow-providers-hashicorp' }
+          yield { ...hit, text: 'no file in the project installs apache-airflow-providers-hashicorp' }
       } else if (known.length > 0 || /^\w+$/.test(path)) {
         yield {
           ...hit,
-          text: `${name} names a class that does not exist`,
-          hint: `write ${known.join(' or ') || 'it with its module'}`,
+          text: `${name} refers to a class that does not exist`,
+          hint: `use ${known.join(' or ') || 'the full class name, including its module'}`,
         }
       }
     }
   },
 }
 
-/** The full official image brings it. What an image of unknown origin has, nobody can tell. */
+/**
+ * Checks whether the HashiCorp provider is known to be missing. The full official image includes it, and an unknown
+ * image is assumed to include it.
+ */
 function lacksProvider({ packages, images }: Facts): boolean {
   const installed = packages.filter(({ at }) => !/constraints[^/]*$/.test(at.file))
   if (installed.some(({ text }) => /hashicorp/i.test(text))) return false

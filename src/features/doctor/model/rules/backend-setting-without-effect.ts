@@ -1,4 +1,4 @@
-/** Finds settings of the backend in places where Airflow does not look. */
+/** Finds secrets backend settings that Airflow ignores. */
 import { noteInDevelopment, noteInSample, placeName } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
@@ -13,19 +13,19 @@ export const backendSettingWithoutEffect: Rule = {
       const hit = (why: string) => ({ at, id: name, text: `${name} ${why}`, level: noteInSample(at) })
       if (value === '' || !/^AIRFLOW_+(?:SECRETS?(?:[.:]|__|_BACKEND)|\w+__SECRETS_BACKEND)/.test(name)) continue
       if (!OPTIONS.test(name)) {
-        // A name with single underscores may be the project's own, which another setting refers to.
-        if (!settings.some((other) => other.value.includes(name))) yield hit('is no option of Airflow')
+        // Skip a name that another setting refers to: it is probably one of the project's own variables.
+        if (!settings.some((other) => other.value.includes(name))) yield hit('is not an Airflow option')
       } else if (/__WORKERS__|_KWARG__/.test(name) && airflow?.startsWith('2.') === true)
         yield hit('does not exist in Airflow 2')
       else if (/\.(?:EnvironmentVariables|Metastore)Backend$/.test(value))
-        yield hit('names a backend that Airflow always asks')
+        yield hit('specifies a backend that Airflow always uses anyway')
       else if (source === 'cfg') {
         const over = settings.find(
           (other) =>
             other.source !== 'cfg' && other.name === name && other.value !== value && !noteInDevelopment(other.at),
         )
         if (over !== undefined && name.includes('_BACKEND'))
-          yield hit(`is hidden by the environment in ${placeName(over.at)}`)
+          yield hit(`is overridden by the environment variable in ${placeName(over.at)}`)
       }
     }
     for (const use of dags.uses)
@@ -35,8 +35,8 @@ export const backendSettingWithoutEffect: Rule = {
         !use.isInScript &&
         use.id.startsWith('AIRFLOW__SECRETS__')
       )
-        yield { at: use, id: use.id, text: `${use.id} holds only for the processes that load this file` }
+        yield { at: use, id: use.id, text: `${use.id} applies only to the processes that load this file` }
     for (const { text: id, at } of idleSettings)
-      yield { at, id, text: `${id} is a dict of Python, which Airflow does not read`, level: noteInSample(at) }
+      yield { at, id, text: `${id} is a Python dict that Airflow never reads`, level: noteInSample(at) }
   },
 }

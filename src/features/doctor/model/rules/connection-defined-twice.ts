@@ -1,4 +1,7 @@
-/** Airflow asks Vault, then the environment, then its database. Two places of one rank are two deployments. */
+/**
+ * Finds definitions that are overridden. Airflow checks Vault, then the environment, then its database. Two definitions
+ * with the same precedence are assumed to belong to different deployments.
+ */
 import type { Definition } from '../facts.ts'
 import { isSample, placeName } from '../places.ts'
 import type { Rule } from '../rule.ts'
@@ -16,7 +19,7 @@ export const connectionDefinedTwice: Rule = {
       const key = `${kind} ${id.toUpperCase()}`
       const earlier = byName.get(key) ?? []
       byName.set(key, [...earlier, one])
-      // Only the environment does not tell upper case from lower.
+      // Ids are case-sensitive, except in environment variables.
       const winner = earlier.find(
         (other) => RANK[other.store] < RANK[store] && (other.id === id || [store, other.store].includes('environment')),
       )
@@ -24,8 +27,9 @@ export const connectionDefinedTwice: Rule = {
         yield {
           at,
           id,
-          text: `Airflow takes the ${kind} ${id} from ${winner.store === 'environment' ? 'the environment' : 'Vault'} (${placeName(winner.at)}), not from here`,
-          hint: winner.store === 'environment' ? 'remove this definition, or the one in the environment' : undefined,
+          text: `Airflow ignores this definition and reads the ${kind} ${id} from ${winner.store === 'environment' ? 'the environment' : 'Vault'} (${placeName(winner.at)})`,
+          hint:
+            winner.store === 'environment' ? 'remove either this definition or the environment variable' : undefined,
         }
     }
   },

@@ -1,4 +1,7 @@
-/** Finds keys with one stem that are the parts of a login, and variables of JSON that have such parts. */
+/**
+ * Finds variables that should be one connection: names with a common prefix, such as `db_host` and `db_password`, and
+ * JSON variables with such keys.
+ */
 import { type Use } from '../../../../sources/dags/index.ts'
 import type { Rule } from '../rule.ts'
 import { append } from '../../../../base/collections/groups.ts'
@@ -27,10 +30,10 @@ export const connectionKeptAsLooseValues: Rule = {
       const isJson = !PART.test(at.id)
       yield {
         at,
-        // `secret-read-from-environment` has reported the password.
+        // Only a note, because `secret-read-from-environment` already reports the password.
         level: at.kind === 'environment' ? 'note' : undefined,
         id: isJson ? at.id : password,
-        text: `${parts.join(', ')}${isJson ? ` of ${at.id}` : ''} seem to be the parts of one connection`,
+        text: `${parts.join(', ')}${isJson ? ` in ${at.id}` : ''} appear to be fields of a single connection`,
       }
     }
   },

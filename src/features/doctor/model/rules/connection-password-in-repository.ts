@@ -1,4 +1,7 @@
-/** Finds passwords in the forms of Airflow, which general scanners miss: addresses, exports and commands. */
+/**
+ * Finds passwords in Airflow-specific formats that general secret scanners miss: connection URIs, export files and CLI
+ * commands.
+ */
 import { isSecretName } from '../../../../airflow/detect/index.ts'
 import type { FilePlace } from '../../../../base/findings/index.ts'
 import type { Facts, Password, Setting } from '../facts.ts'
@@ -15,21 +18,21 @@ export const connectionPasswordInRepository: Rule = {
       if (!isOwn && !/^AIRFLOW_(?:CONN|VAR)_/.test(name)) continue
       const { password, host } =
         name.startsWith('AIRFLOW_VAR_') && isSecretName(name) ? { password: value, host: '' } : loginOf(value)
-      // Such a password is no secret. Another rule says if its database can be reached.
+      // A default password for a local service is not a secret. A separate rule reports the database if it is exposed.
       const isDefault = host !== '' && isNearHost(host) && /^(?:airflow|postgres|guest)$/.test(password)
       const repeatsLogin = host !== '' && isNearHost(host) && withDefaults(value).includes(`//${password}:${password}@`)
       if (isLiteral(password) && !isDefault)
         yield {
           at,
           id: name,
-          text: `${name} has a password in plaintext`,
+          text: `${name} contains a plaintext password`,
           level: repeatsLogin ? 'note' : levelOf(password, host, at),
           hint: source === 'helm' ? HINTS[isOwn ? 'cluster' : 'vault'] : undefined,
         }
     }
     for (const { id, text, at, host = '', belongsIn, holder } of passwordsOf(facts)) {
       if (!isLiteral(text) || text === id || /^\W*\$[A-Z_][A-Z\d_]*$/.test(text)) continue
-      // Most values files begin as a copy of the chart's, with its default passwords.
+      // Most values files start as a copy of the chart's defaults, including its default passwords.
       const isDefault =
         belongsIn !== undefined &&
         belongsIn !== 'vault' &&
@@ -38,7 +41,7 @@ export const connectionPasswordInRepository: Rule = {
       yield {
         at,
         id,
-        text: `${holder === undefined ? id : `key ${id} of ${holder}`} has ${isDefault ? 'a default password' : 'a password in plaintext'}`,
+        text: `${holder === undefined ? id : `key ${id} of ${holder}`} contains ${isDefault ? 'a default password' : 'a plaintext password'}`,
         level: isDefault ? 'note' : levelOf(text, host, at),
         hint: belongsIn && HINTS[belongsIn],
       }
@@ -46,20 +49,23 @@ export const connectionPasswordInRepository: Rule = {
   },
 }
 
-/** Those that the readers found, and those in Airflow's options. */
+/** Returns the committed passwords that the file readers found, plus those in Airflow options. */
 function passwordsOf(facts: Facts): Password[] {
   const found = inRepository(facts, 'passwords')
   const known = new Set(found.map(({ id, at }) => `${id} ${at.file}:${at.line}`))
   const inOptions = inRepository(facts, 'settings').flatMap(({ name: id, value, at, source }): Password[] => {
     const text = known.has(`${id} ${at.file}:${at.line}`) ? '' : secretOfOption({ name: id, value })
-    // Old versions of airflow.cfg came with this password.
+    // Ignore `airflow`, the default password in old versions of airflow.cfg.
     if (text === '' || (source !== 'helm' && text === 'airflow')) return []
     return [{ id, text, at, belongsIn: source === 'helm' || source === 'yaml' ? 'cluster' : 'option' }]
   })
   return [...found, ...inOptions]
 }
 
-/** Keys, URLs of databases and the backend's settings are reported elsewhere. */
+/**
+ * Returns the secret in an Airflow option, or an empty string. Encryption keys, database URLs and secrets backend
+ * settings are checked separately.
+ */
 function secretOfOption({ name, value }: Pick<Setting, 'name' | 'value'>): string {
   if (!/^AIRFLOW__(?!SECRETS__)/.test(name)) return ''
   if (/_(?:PASSWORD|BASIC_AUTH|CLIENT_SECRET|ACCESS_TOKEN|API_KEY)$/.test(name)) return value
@@ -75,13 +81,17 @@ function secretsBelow(value: unknown): string[] {
 }
 
 const HINTS = {
-  code: 'change it, store it as a connection or variable (`plenum add`), and read it from there',
-  option: 'change it, and set the option from an environment variable or a file that is not committed',
-  cluster: 'change it, and keep it in a Secret that is not committed, or encrypt the file with SOPS',
-  vault: 'move it to Vault (`plenum adopt`), and change it in the system that it opens',
+  code: 'change the secret, store it as a connection or variable with `plenum add`, and read it through Airflow',
+  option: 'change the secret, and set the option from an environment variable or a file that is not committed',
+  cluster:
+    'change the secret, then store it in a Kubernetes Secret that is not committed, or encrypt the file with SOPS',
+  vault: 'move the password to Vault with `plenum adopt`, and change it in the system that it gives access to',
 }
 
-/** Plain words are a dummy, or the name of a secret, if they say so or are in a file for development. */
+/**
+ * Returns `note` if the password is probably a dummy or the name of a secret: plain lowercase words, for a local host,
+ * that include a word such as `password` or are in a development file. Passwords in sample files are always notes.
+ */
 function levelOf(password: string, host: string, at: FilePlace): Level | undefined {
   const value = withDefaults(password)
   if (!isNearHost(host) || !/^[a-z]+(?:[-_][a-z]+)*$/.test(value)) return noteInSample(at)

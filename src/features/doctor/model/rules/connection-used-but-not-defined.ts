@@ -1,4 +1,7 @@
-/** Most projects keep connections where no file shows them, so this rule needs a hub or files that define nearly all. */
+/**
+ * Finds connections that DAGs use but that are not defined. Most projects define connections outside their files, so
+ * the rule applies only if there is a hub, the database was read, or the files define nearly all connections.
+ */
 import { connectionTypeOf, fallsBackOnMachine, objectOfName } from '../../../../sources/dags/index.ts'
 import type { Rule } from '../rule.ts'
 
@@ -23,14 +26,16 @@ export const connectionUsedButNotDefined: Rule = {
     if (!hasHub && !isDatabaseRead && missing.length * 5 > firsts.length) return
     for (const at of missing) {
       const entry = `${at.id}: {conn_type: ${connectionTypeOf(at.by) ?? 'TYPE'}}`
-      const define = hasHub ? `declare \`${entry}\` with its fields in plenum.yaml` : 'define it, or correct the id'
+      const define = hasHub
+        ? `declare \`${entry}\` with its fields in plenum.yaml`
+        : 'define the connection, or correct its id'
       yield {
         at,
         id: at.id,
-        text: `${at.by} needs the connection ${at.id}, which ${isDatabaseRead ? 'is defined nowhere' : "no file defines; Airflow's database was not read"}`,
+        text: `${at.by} uses the connection ${at.id}, which ${isDatabaseRead ? 'is not defined anywhere' : "is not defined in any file (Airflow's database was not checked)"}`,
         hint: isDatabaseRead
           ? define
-          : `check the database with \`plenum doctor --dsn URL\`; if it is not there, ${define}`,
+          : `check the database with \`plenum doctor --dsn URL\`. If the connection is missing, ${define}`,
       }
     }
   },

@@ -1,4 +1,7 @@
-/** Mounting the socket read-only does not help: requests still go through it. */
+/**
+ * Finds containers that mount the container engine's socket. Read-only mounts are reported too, because they still
+ * allow requests.
+ */
 import { noteOutsideAirflow } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
@@ -9,6 +12,10 @@ export const containerHasDockerSocket: Rule = {
     for (const service of services)
       for (const { text, at } of service.mounts)
         if (/(?:docker|podman|containerd)\.sock$|^(?:\/var)?\/run\/?$/.test(text))
-          yield { at, text: 'the socket of the container engine is mounted', level: noteOutsideAirflow(service, at) }
+          yield {
+            at,
+            text: "the container engine's socket is mounted into the container",
+            level: noteOutsideAirflow(service, at),
+          }
   },
 }

@@ -1,4 +1,7 @@
-/** `IPC_LOCK` gives no access to the host: it keeps memory out of swap, which Vault needs. */
+/**
+ * Finds privileged containers and added capabilities. `IPC_LOCK` is allowed: Vault needs it to keep memory out of swap,
+ * and it gives no access to the host.
+ */
 import { noteOutsideAirflow } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
@@ -12,7 +15,10 @@ export const containerHasPrivileges: Rule = {
           yield {
             at,
             id,
-            text: id === 'privileged' ? 'the container is privileged' : `the capability ${id} is added`,
+            text:
+              id === 'privileged'
+                ? 'the container runs in privileged mode'
+                : `the container is granted the ${id} capability`,
             level: noteOutsideAirflow(service, at),
           }
   },

@@ -1,4 +1,7 @@
-/** An image that the project builds itself needs no version. A new Airflow or Vault migrates its data, so these matter most. */
+/**
+ * Finds images without a pinned version, except those that the project builds. Airflow and Vault images matter most,
+ * because a new version migrates their data.
+ */
 import { noteInDevelopment } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
@@ -12,7 +15,7 @@ export const containerImageWithoutVersion: Rule = {
         yield {
           at,
           id,
-          text: `${id} has no version`,
+          text: `the image ${id} is not pinned to a version`,
           level: /(?:^|\/)(?:airflow|vault|openbao)(?::|$)/.test(id) ? noteInDevelopment(at) : 'note',
         }
   },

@@ -1,4 +1,7 @@
-/** Finds folders of credentials, and the home folder that holds them all. A single file, or a folder of the project, is a choice. */
+/**
+ * Finds containers that mount a folder of credentials or the whole home folder. Mounting a single file or a project
+ * folder is considered intentional.
+ */
 import { noteOutsideAirflow } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
@@ -17,7 +20,7 @@ export const containerMountsCredentials: Rule = {
           yield {
             at,
             id,
-            text: `${id} is mounted whole`,
+            text: `${id} is mounted into the container with all of its contents`,
             level: text.startsWith('./') ? 'note' : noteOutsideAirflow(service, at),
           }
       }

@@ -1,4 +1,7 @@
-/** Finds root where a file asks for it. A service that only prepares folders needs it, as `airflow-init` does. */
+/**
+ * Finds containers that are explicitly configured to run as root. Setup services such as `airflow-init` are exempt,
+ * because they need root to prepare folders.
+ */
 import { noteOutsideAirflow } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
@@ -13,7 +16,7 @@ export const containerRunsAsRoot: Rule = {
         service === undefined
           ? bases.length === 0 || bases.some((image) => /airflow|astro/.test(image.text))
           : services.some((one) => one.name === service && one.isAirflow)
-      yield { at, text: 'the user is root', level: noteOutsideAirflow({ isAirflow }, at) }
+      yield { at, text: 'the container runs as root', level: noteOutsideAirflow({ isAirflow }, at) }
     }
   },
 }

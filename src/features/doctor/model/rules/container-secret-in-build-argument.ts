@@ -1,4 +1,4 @@
-/** The history of an image keeps the value of each build argument. */
+/** Finds secrets passed as build arguments, whose values are recorded in the image history. */
 import { isSecretName } from '../../../../airflow/detect/index.ts'
 import { isKeyId } from '../key-ids.ts'
 import { noteInSample } from '../places.ts'
@@ -10,6 +10,6 @@ export const containerSecretInBuildArgument: Rule = {
   *check({ buildArguments }) {
     for (const { text: id, at } of buildArguments)
       if ((isSecretName(id) && !isKeyId(id)) || id.startsWith('AIRFLOW_CONN_'))
-        yield { at, id, text: `${id} is a build argument`, level: noteInSample(at) }
+        yield { at, id, text: `the secret ${id} is passed as a build argument`, level: noteInSample(at) }
   },
 }

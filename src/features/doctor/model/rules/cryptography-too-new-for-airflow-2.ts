@@ -1,4 +1,4 @@
-/** Airflow 2 sets no upper limit for cryptography, and cannot use its Fernet key with version 51. */
+/** Airflow 2 does not cap the version of the `cryptography` package, but cannot use its Fernet key with version 51. */
 import { imageVersion } from '../../../../sources/read/detected-version.ts'
 import { noteInSample } from '../places.ts'
 import { soleService } from '../managed.ts'
@@ -19,13 +19,17 @@ export const cryptographyTooNewForAirflow2: Rule = {
         const isRaised =
           / (?:-U|--upgrade) /.test(text) || Number(/cryptography *[>=~]=? *(\d+)/i.exec(text)?.[1]) >= 51
         yield isRaised
-          ? { ...hit, text: 'this raises the cryptography that the image brings' }
-          : { ...hit, level: 'note', text: 'an upgrade would raise the cryptography that the image brings' }
+          ? { ...hit, text: 'this line upgrades the cryptography package included in the Airflow image' }
+          : {
+              ...hit,
+              level: 'note',
+              text: 'installing with --upgrade would replace the cryptography package included in the Airflow image',
+            }
       } else if (
         !hasImage &&
         /apache[-_]airflow(?:\[[^\]]*\])? *(?:[=~]= *2\b|[>=\d., ]*< *(?:3(?!\.[1-9])|2))/i.test(text)
       ) {
-        yield { ...hit, text: 'Airflow 2 is installed without a limit for cryptography' }
+        yield { ...hit, text: 'Airflow 2 is installed without an upper version limit for the cryptography package' }
       }
     }
   },

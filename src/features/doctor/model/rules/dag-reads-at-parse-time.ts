@@ -1,4 +1,7 @@
-/** A connection or variable that is read while a DAG file loads costs a request each time, unless Vault is never asked for any. */
+/**
+ * Finds connections and variables that are read when a DAG file is parsed. Each read costs a Vault request, unless the
+ * backend has that kind of lookup disabled.
+ */
 import type { Rule } from '../rule.ts'
 import type { Use } from '../../../../sources/dags/index.ts'
 
@@ -12,10 +15,10 @@ export function dagReadsAtParseTime({ code, kind }: Pick<Rule, 'code'> & Pick<Us
       const reads = dags.uses.filter(
         (use) => use.kind === kind && use.atParseTime && (use.how === 'read' || use.isWrapped),
       )
-      // The calls of a wrapper have the ids, so the read inside it adds nothing.
+      // Report the calls to a wrapper function, which have the actual ids, and skip the read inside the wrapper.
       for (const at of reads.some(({ isWrapped }) => isWrapped) ? reads.filter(({ isOpen }) => !isOpen) : reads) {
         const what = at.id === '*' ? `a ${kind}` : `the ${kind} ${at.id}`
-        yield { at, id: at.id, level, text: `${at.by} reads ${what} each time that the file is loaded` }
+        yield { at, id: at.id, level, text: `${at.by} reads ${what} every time the file is parsed` }
       }
     },
   }

@@ -1,4 +1,7 @@
-/** A backend is asked before the environment, so what a DAG file puts there stops working without a word. */
+/**
+ * Finds DAG files that put connections, variables or secrets into the environment. Airflow checks the secrets backend
+ * first, so an entry in Vault silently overrides such a value.
+ */
 import { objectOfName } from '../../../../sources/dags/index.ts'
 import { isKeyId } from '../key-ids.ts'
 import type { Rule } from '../rule.ts'
@@ -14,7 +17,7 @@ export const dagReplacesConnectionInEnvironment: Rule = {
         yield {
           at,
           id: at.id,
-          text: `the file sets ${at.id}, which a ${object.kind} ${object.id} in Vault would overrule`,
+          text: `the file sets ${at.id}, which Airflow ignores if the ${object.kind} ${object.id} exists in Vault`,
         }
     }
     for (const at of dags.leaks) {
@@ -23,8 +26,8 @@ export const dagReplacesConnectionInEnvironment: Rule = {
       yield {
         at,
         id: at.through,
-        text: `the file puts ${at.secret} into ${at.through}, where all its tasks and their programs see it`,
-        hint: 'give it to the one task that needs it, as Jinja in `env`',
+        text: `the file copies ${at.secret} into the environment variable ${at.through}, which all of its tasks and their subprocesses can read`,
+        hint: 'pass the secret only to the task that needs it, using a Jinja template in `env`',
       }
     }
   },

@@ -1,4 +1,4 @@
-/** The rules that read DAG code, the worst first. */
+/** The rules that check DAG code, most severe first. */
 import type { Rule } from '../rule.ts'
 import { connectionKeptAsLooseValues } from './connection-kept-as-loose-values.ts'
 import { connectionUsedButNotDefined } from './connection-used-but-not-defined.ts'

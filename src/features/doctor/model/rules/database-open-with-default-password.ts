@@ -1,4 +1,4 @@
-/** A database is open if its port is published on all interfaces and its password stands in the compose file. */
+/** Finds databases whose port is published on all interfaces and whose password is written in the compose file. */
 import { noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 import { loginOf, withDefaults } from '../values.ts'

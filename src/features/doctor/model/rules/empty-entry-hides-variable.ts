@@ -1,4 +1,7 @@
-/** For Airflow an empty `AIRFLOW_VAR_*` is a value. An empty connection is none. */
+/**
+ * Finds empty `AIRFLOW_VAR_*` variables, which Airflow treats as set. Empty connections are not reported, because
+ * Airflow treats them as unset.
+ */
 import { BACKEND } from '../../../../airflow/index.ts'
 import { CLASS_SETTING } from '../backends.ts'
 import { isSample } from '../places.ts'
@@ -15,7 +18,7 @@ export const emptyEntryHidesVariable: Rule = {
       const from = source === 'compose' ? /^\$\{(\w+)(?::?-)?\}$/.exec(value)?.[1] : undefined
       if (value === '') yield { at, id, text: `${id} is empty` }
       else if (from !== undefined && !set.has(from))
-        yield { at, id, text: `${id} is empty unless the host sets ${from}` }
+        yield { at, id, text: `${id} is empty unless ${from} is set on the host` }
     }
   },
 }

@@ -1,4 +1,7 @@
-/** Finds the keys with which Airflow encrypts rows and signs sessions, also as the default of a variable. */
+/**
+ * Finds committed keys that Airflow uses to encrypt database rows and sign sessions, including keys written as a
+ * variable's default value.
+ */
 import { inRepository, noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 import { isLiteral, withDefaults } from '../values.ts'

@@ -1,4 +1,4 @@
-/** An empty Fernet key switches encryption off, and hides the key in airflow.cfg. */
+/** Finds an empty Fernet key, which disables encryption and overrides any key in airflow.cfg. */
 import { isSample, noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 import { withDefaults } from '../values.ts'
@@ -19,12 +19,20 @@ export const fernetKeyEmpty: Rule = {
       yield {
         at,
         id,
-        text: value === '' ? 'the Fernet key is empty' : 'the Fernet key is empty wherever its variable is not set',
+        text:
+          value === ''
+            ? 'the Fernet key is empty'
+            : 'the Fernet key is empty if the environment variable that provides it is not set',
         level: isSet ? 'note' : noteInSample(at),
       }
     }
     const [first, second] = services.filter(({ isAirflow, envFiles }) => isAirflow && envFiles.length === 0)
     if (keys.length === 0 && first !== undefined && second !== undefined)
-      yield { at: first.at, id, level: 'note', text: 'no file sets a Fernet key, so each container makes its own' }
+      yield {
+        at: first.at,
+        id,
+        level: 'note',
+        text: 'no file sets a Fernet key, so each container generates a different one',
+      }
   },
 }

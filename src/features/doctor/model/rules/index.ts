@@ -1,4 +1,6 @@
-/** The table of all rules, in the order in which their findings are best mended: first what keeps Airflow from working. */
+/**
+ * All rules, in the order in which their findings should be fixed. Problems that stop Airflow from working come first.
+ */
 import type { Facts } from '../facts.ts'
 import { withManagedAdvice } from '../managed.ts'
 import { type DoctorFinding, findingOf, type Rule } from '../rule.ts'
@@ -66,7 +68,7 @@ export const RULES: readonly Rule[] = [
   containerImageWithoutVersion,
 ]
 
-/** What several services share by an anchor is found once. */
+/** Runs all rules. A finding that several services share through a YAML anchor is returned only once. */
 export function checkRules(facts: Facts): DoctorFinding[] {
   const all = RULES.flatMap((rule) =>
     Array.from(rule.check(facts), (hit) => withManagedAdvice(findingOf(rule, hit), facts)),

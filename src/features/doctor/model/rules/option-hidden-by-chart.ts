@@ -1,4 +1,7 @@
-/** Airflow prefers a variable to an option in Vault, and the official chart sets some by default. */
+/**
+ * Finds options in Vault that the official Helm chart overrides. The chart sets some environment variables by default,
+ * and Airflow gives them precedence.
+ */
 import { hiddenOptions, SWITCHES, variableOfOption } from '../../../../core/kubernetes/chart.ts'
 import { isSample, placeName } from '../places.ts'
 import type { Rule } from '../rule.ts'
@@ -11,9 +14,9 @@ export const optionHiddenByChart: Rule = {
     const [first] = used
     if (first === undefined) return
     for (const { text: option, at } of hubOptions) {
-      // Any file may be the last that Helm is given.
+      // The order of the values files is unknown, so skip the option if any of them disables the chart's variable.
       if (used.some(({ switches }) => hiddenOptions([option], { [SWITCHES]: switches }).length === 0)) continue
-      const text = `${option} in Vault is hidden by the chart's ${variableOfOption(option)} (${placeName(first.at)})`
+      const text = `${option} in Vault is overridden by ${variableOfOption(option)}, which the Helm chart sets (${placeName(first.at)})`
       yield { at, id: option, text }
     }
   },

@@ -1,4 +1,7 @@
-/** A client of the project's own is a choice. At parse time it is a risk for every DAG of the file. */
+/**
+ * Finds code that creates its own client for a secret store. This is normally a note, but a client created at parse
+ * time is a warning because it can break every DAG in the file.
+ */
 import type { Rule } from '../rule.ts'
 
 export const ownSecretClient: Rule = {
@@ -6,9 +9,8 @@ export const ownSecretClient: Rule = {
   level: 'note',
   *check({ dags }) {
     for (const at of dags.clients) {
-      const text = `the code has its own client for ${at.store}`
-      if (at.atParseTime)
-        yield { at, id: at.store, level: 'warning', text: `${text}, and makes it each time that the file is loaded` }
+      const text = `the code creates its own client for ${at.store}`
+      if (at.atParseTime) yield { at, id: at.store, level: 'warning', text: `${text} every time the file is parsed` }
       else yield { at, id: at.store, text }
     }
   },

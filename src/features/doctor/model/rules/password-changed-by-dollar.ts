@@ -1,4 +1,7 @@
-/** Compose takes `$word` in a password for a variable. That word is a part of the password, so no message has it. */
+/**
+ * Finds passwords containing `$word`, which compose expands as a variable. The word is part of the password, so
+ * messages must not include it.
+ */
 import { isSecretName } from '../../../../airflow/detect/index.ts'
 import { noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
@@ -15,7 +18,12 @@ export const passwordChangedByDollar: Rule = {
       if (/^\$[A-Z_][A-Z\d_]*(?:\/|$)/.test(password)) continue
       const names = password.replaceAll('$$', '').match(/(?<=\$)[A-Za-z_]\w*/g) ?? []
       if (names.some((name) => !set.has(name)))
-        yield { at, id, text: `${id} loses what follows its $`, level: noteInSample(at) }
+        yield {
+          at,
+          id,
+          text: `the password in ${id} contains a $, so the text after it is expanded as a variable and lost`,
+          level: noteInSample(at),
+        }
     }
   },
 }

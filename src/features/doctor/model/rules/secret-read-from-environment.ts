@@ -1,4 +1,4 @@
-/** What code takes from its environment goes past Vault and past the masking of logs. */
+/** Finds secrets that code reads from environment variables, which bypasses Vault and Airflow's log masking. */
 import { namesSecret, objectOfName } from '../../../../sources/dags/index.ts'
 import { isKeyId } from '../key-ids.ts'
 import type { Rule } from '../rule.ts'
@@ -17,8 +17,8 @@ export const secretReadFromEnvironment: Rule = {
           at,
           id,
           level: 'error',
-          text: `${at.by} reads ${id}, and finds nothing once the ${object.kind} is in Vault`,
-          hint: `ask Airflow for the ${object.kind} ${object.id}`,
+          text: `${at.by} reads ${id} from the environment, which stops working once the ${object.kind} moves to Vault`,
+          hint: `read the ${object.kind} ${object.id} through Airflow instead`,
         }
       else if (namesSecret(id) && !isKeyId(id, ids))
         yield { at, id, text: `${at.by} reads the secret ${id} from the environment` }

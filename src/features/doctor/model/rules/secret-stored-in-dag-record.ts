@@ -1,4 +1,7 @@
-/** Airflow stores the templated arguments of each task as they are when the file is loaded. */
+/**
+ * Finds secrets passed to a task's templated arguments at parse time. Airflow stores the values that those arguments
+ * have when the file is parsed.
+ */
 import type { Rule } from '../rule.ts'
 
 export const secretStoredInDagRecord: Rule = {
@@ -7,7 +10,7 @@ export const secretStoredInDagRecord: Rule = {
   *check({ dags }) {
     for (const at of dags.leaks) {
       if (at.to === 'templated-argument' && at.atParseTime)
-        yield { at, id: at.through, text: `${at.secret} goes into ${at.through}, which Airflow stores in plaintext` }
+        yield { at, id: at.through, text: `${at.secret} is passed to ${at.through}, which Airflow stores in plaintext` }
     }
   },
 }

@@ -1,4 +1,4 @@
-/** Airflow masks only the secrets that it knows, and only as it knows them. */
+/** Finds secrets that are written to the log. Airflow masks only exact matches of the secrets that it knows about. */
 import type { Rule } from '../rule.ts'
 
 export const secretWrittenToLog: Rule = {

@@ -1,4 +1,7 @@
-/** Finds the missing files that stop `docker compose up`. Each is reported once, with all services that need it. */
+/**
+ * Finds missing files that make `docker compose up` fail. Each file is reported once, with all the services that need
+ * it.
+ */
 import { posix } from 'node:path'
 import type { Facts, NeededPath, Service } from '../facts.ts'
 import { isSample } from '../places.ts'
@@ -18,7 +21,8 @@ export const serviceCannotStart: Rule = {
       for (const need of missingPaths(service, facts)) append(causes, `${need.kind} ${need.path}`, { service, need })
     for (const all of causes.values()) {
       const blocked = all.filter(
-        // Compose tries to pull an image before it builds it.
+        // Compose tries to pull an image before building it, so a service with a public image can start without its
+        // build files.
         ({ service, need }) =>
           service.profiles.length === 0 && !isSample(need.at) && (need.kind === 'env_file' || !isPublic(service)),
       )
@@ -32,20 +36,20 @@ export const serviceCannotStart: Rule = {
         at,
         id: first.service.name,
         level: isPrivate || blocked.length === 0 ? 'note' : undefined,
-        text: `${NOUNS[kind]}${path} does not exist, and is needed by ${names}`,
+        text: `${NOUNS[kind]}${path} does not exist, but is required by ${names}`,
         hint:
           kind !== 'env_file'
-            ? 'correct `build:`, or replace it with `image:`'
+            ? 'correct the path in `build:`, or use `image:` instead'
             : sample === undefined
               ? `create ${path}, or mark it \`required: false\``
-              : `run \`cp ${sample} ${path}\` and fill it in`,
+              : `run \`cp ${sample} ${path}\`, then fill in the values`,
       }
     }
   },
 }
 
 function missingPaths({ name, at, needs, extendsAnother }: Service, { services, exists }: Facts): NeededPath[] {
-  // The keys of `build` are merged across files, which doctor reads one by one.
+  // Compose merges `build` keys across files, but doctor reads each file separately, so it cannot check a merged build.
   const isMerged =
     extendsAnother ||
     services.some(

@@ -1,4 +1,7 @@
-/** YAML merges one level only: a service's own `environment` replaces the one that it inherits. */
+/**
+ * Finds services that lack the shared Airflow settings. YAML merges are shallow, so a service's own `environment`
+ * replaces the inherited one.
+ */
 import type { Service } from '../facts.ts'
 import { noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
@@ -13,7 +16,7 @@ export const serviceLosesCommonEnvironment: Rule = {
       [...environment, ...settings.filter(({ at }) => envFiles.includes(at.file))]
         .map(({ name }) => name.replace(/_(?:CMD|SECRET)$/, ''))
         .filter((name) => COMMON.test(name))
-    // A service without image or build only adds to one of another file.
+    // Skip services without `image` or `build`, which only extend a service in another file.
     const whole = services.filter(
       (one) =>
         one.isAirflow && !isHelper(one, services) && !one.extendsAnother && (one.isBuilt || one.image !== undefined),
@@ -22,7 +25,7 @@ export const serviceLosesCommonEnvironment: Rule = {
       const { name: id, at, envFiles } = service
       if (envFiles.some((file) => !settings.some((setting) => setting.at.file === file))) continue
       const own = namesOf(service)
-      // The image of Airflow also serves to run a program that is no part of it.
+      // The Airflow image may also be used to run an unrelated Python program.
       if (own.length === 0 && /^\s*python/.test(service.command)) continue
       const lost = [...new Set(whole.filter((other) => other.at.file === at.file).flatMap(namesOf))].filter(
         (name) => !own.includes(name),
@@ -34,7 +37,7 @@ export const serviceLosesCommonEnvironment: Rule = {
         yield {
           at,
           id,
-          text: `the service ${id} lacks ${lost.join(', ')}`,
+          text: `the service ${id} is missing ${lost.join(', ')}`,
           level: mayBeMeant ? 'note' : noteInSample(at),
         }
     }
@@ -44,13 +47,16 @@ export const serviceLosesCommonEnvironment: Rule = {
         yield {
           at,
           id: service,
-          text: `only ${service} gets the secrets backend`,
+          text: `the secrets backend is configured only for ${service}`,
           level: service === 'apiServer' ? 'note' : undefined,
         }
   },
 }
 
-/** A service that runs tests, prints a version or only builds the image of others needs no secrets. */
+/**
+ * Checks whether the service only runs tests, prints a version or builds an image for other services. Such a service
+ * needs no secrets.
+ */
 function isHelper({ name, command, isBuilt, image }: Service, services: readonly Service[]): boolean {
   if (/\b(?:scheduler|webserver|api-server|worker|triggerer|dag-processor|standalone)\b/.test(`${name} ${command}`))
     return false

@@ -1,4 +1,4 @@
-/** Finds settings that Astro, Amazon MWAA or Cloud Composer refuses, or replaces with its own. */
+/** Finds settings that Astro, Amazon MWAA or Cloud Composer rejects or overrides. */
 import { indirectOption, SERVICE_OPTIONS, SERVICE_TITLES } from '../../../../airflow/index.ts'
 import type { Facts, ManagedSetting } from '../facts.ts'
 import { configHint, managedServicesOf } from '../managed.ts'
@@ -17,7 +17,7 @@ export const settingsIgnoredByService: Rule = {
   },
 }
 
-/** The variables that reach a service from MWAA's startup script and from the image of an Astro project. */
+/** Returns the environment variables set in MWAA's startup script or in an Astro project's Dockerfile. */
 function variablesOf(facts: Facts): ManagedSetting[] {
   const isOnMwaa = managedServicesOf(facts).includes('mwaa')
   return facts.settings.flatMap(({ name, value: text, at, source }): ManagedSetting[] => {
@@ -35,19 +35,23 @@ function faultOf({ service, name, written, text }: ManagedSetting): Omit<Hit, 'a
   const indirect = indirectOption(given)
   const option = indirect?.option ?? given
   const isBackend = /^(?:secrets\.|workers\.secrets_)backend/.test(option)
-  const hint = isBackend ? `remove it. ${configHint(service)}` : 'remove it'
+  const hint = isBackend ? `remove the setting. ${configHint(service)}` : 'remove the setting'
   if (SERVICE_OPTIONS.has(option))
-    return { text: `${written} does not apply: ${title} manages ${option}`, hint, level: 'warning' }
+    return { text: `${written} has no effect: ${title} manages ${option}`, hint, level: 'warning' }
   if (service === 'composer' && written === name)
     return {
-      text: `${title} refuses the environment variable ${name}`,
-      hint: isBackend ? hint : `set it as the configuration override ${given.replace('.', '-')}`,
+      text: `${title} rejects the environment variable ${name}`,
+      hint: isBackend ? hint : `use the configuration override ${given.replace('.', '-')} instead`,
     }
   if (!isBackend || indirect === undefined) return undefined
   if (service === 'mwaa')
-    return { text: `${written} is ignored: ${title} sets ${option} itself, which comes first`, hint }
+    return { text: `${written} is ignored: ${title} sets ${option} directly, which takes precedence`, hint }
   if (indirect.from !== 'command') return undefined
   if (/\.plenum\/|\/run\/plenum\//.test(text))
-    return { text: `${written} reads a file that ${title} does not have`, hint }
-  return { text: `${written} runs a command, but ${title} has no private file for it to read`, hint, level: 'warning' }
+    return { text: `${written} reads a file that does not exist on ${title}`, hint }
+  return {
+    text: `${written} runs a command to load the settings, but ${title} provides no private file to load them from`,
+    hint,
+    level: 'warning',
+  }
 }

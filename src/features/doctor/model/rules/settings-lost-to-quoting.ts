@@ -1,4 +1,4 @@
-/** The settings of the backend must still be JSON after the file that holds them has taken its own quotes off. */
+/** Checks that the secrets backend settings are still valid JSON after the file format's own quoting is removed. */
 import { findStandIn } from '../../../../airflow/detect/index.ts'
 import { KWARGS_SETTING } from '../backends.ts'
 import { noteInSample } from '../places.ts'
@@ -18,14 +18,14 @@ export const settingsLostToQuoting: Rule = {
         .replaceAll(/\{\{[^{}]*\}\}/g, '0')
         .replaceAll(/("(?:kv_engine_version|timeout|verify)": *)\$(?:\{[^{}]*\}|\w+)/g, '$1 0')
       const why = fault ?? (isFromElsewhere || jsonObjectOf(json) !== undefined ? undefined : whyNoJson(text))
-      if (why !== undefined) yield { at, id: name, text: `${name} cannot be read: ${why}`, level: noteInSample(at) }
+      if (why !== undefined) yield { at, id: name, text: `${name} cannot be parsed: ${why}`, level: noteInSample(at) }
     }
   },
 }
 
 function whyNoJson(text: string): string {
-  if (/[{,]\s*'|:\s*(?:None|True|False)\b/.test(text)) return 'it is written as Python'
-  if (/,\s*\}/.test(text)) return 'it has a comma before its end'
-  if (/":\s*\$/.test(text)) return 'a variable in it has no quotes'
-  return /^\{\s*\w/.test(text) ? 'its inner quotes get lost' : 'it is no JSON object'
+  if (/[{,]\s*'|:\s*(?:None|True|False)\b/.test(text)) return 'it uses Python syntax instead of JSON'
+  if (/,\s*\}/.test(text)) return 'it has a trailing comma'
+  if (/":\s*\$/.test(text)) return 'it contains an unquoted variable'
+  return /^\{\s*\w/.test(text) ? 'the quotes inside the JSON are missing or get stripped' : 'it is not a JSON object'
 }

@@ -1,4 +1,7 @@
-/** Airflow 2 shows its configuration unmasked if it is told to show it. Airflow 3 masks it. */
+/**
+ * Finds settings that expose secrets in the Airflow UI. With `expose_config`, Airflow 2 shows its configuration
+ * unmasked, while Airflow 3 masks it.
+ */
 import { noteInDevelopment } from '../places.ts'
 import type { Rule } from '../rule.ts'
 import { isTrue, withDefaults } from '../values.ts'
@@ -9,9 +12,14 @@ export const settingsPageShowsSecrets: Rule = {
   *check({ settings, airflow }) {
     for (const { name: id, value, at } of settings) {
       if (id === 'AIRFLOW__WEBSERVER__EXPOSE_CONFIG' && isTrue(value) && airflow?.startsWith('3.') !== true)
-        yield { at, id, text: 'the Configuration page of Airflow 2 shows all settings', level: noteInDevelopment(at) }
+        yield {
+          at,
+          id,
+          text: "Airflow 2's Configuration page shows all settings, including secrets",
+          level: noteInDevelopment(at),
+        }
       if (id === 'AIRFLOW__CORE__HIDE_SENSITIVE_VAR_CONN_FIELDS' && /^(?:false|f|0)$/i.test(withDefaults(value)))
-        yield { at, id, text: 'the masking of secrets is switched off', level: noteInDevelopment(at) }
+        yield { at, id, text: 'secret masking is disabled', level: noteInDevelopment(at) }
     }
   },
 }

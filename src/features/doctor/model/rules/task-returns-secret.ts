@@ -1,4 +1,4 @@
-/** What a task returns or pushes is stored for each run. */
+/** Finds secrets that a task returns or pushes to XCom, where Airflow stores them for every run. */
 import type { Rule } from '../rule.ts'
 
 export const taskReturnsSecret: Rule = {

@@ -1,4 +1,7 @@
-/** Searches the text of the settings, so that a credential is also found in those that are no valid JSON. */
+/**
+ * Finds committed Vault credentials. Searches the raw text of each setting, so that credentials in invalid JSON are
+ * found too.
+ */
 import { AGENT_TOKEN } from '../../../../airflow/index.ts'
 import { KWARGS_SETTING } from '../backends.ts'
 import { configHint } from '../managed.ts'
@@ -6,11 +9,11 @@ import { inRepository, noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 import { isLiteral, withDefaults } from '../values.ts'
 
-/** `private_key` is the secret part of `gcp_keyfile_dict`. */
+/** Matches a credential in the backend kwargs. `private_key` is the secret part of `gcp_keyfile_dict`. */
 const CREDENTIAL =
   /[{,\s]["']?(token|secret_id|password|jwt_token|radius_secret|private_key)["']?\s*:\s*["']?((?<=["'])[^"']*|[^,}\s]*)/g
 
-/** In Terraform and CDK code only a string is a value, and a gap in it stands for an expression. */
+/** Matches a credential in Terraform or CDK code. Only string literals without interpolation count. */
 const IN_CODE = /\b(token|secret_id|password|jwt_token)\\?["']?\s*[:=]\s*\\?["']([^"'\\{%]*)\\?["']/g
 
 export const vaultCredentialInSettings: Rule = {
@@ -38,7 +41,7 @@ export const vaultCredentialInSettings: Rule = {
               at,
               id,
               text: `the ${id} for Vault is committed in plaintext`,
-              hint: `revoke it. ${configHint(service)}`,
+              hint: `revoke the credential. ${configHint(service)}`,
               level: noteInSample(at),
             }
   },

@@ -1,4 +1,7 @@
-/** Finds dev servers, and the root tokens that guides give them. The images start one if they get no command. */
+/**
+ * Finds Vault dev servers, and the root tokens that tutorials use for them. The Vault images start a dev server by
+ * default.
+ */
 import { hasRootToken, isDevServer } from '../dev-server.ts'
 import { noteInDevelopment } from '../places.ts'
 import type { Rule } from '../rule.ts'
@@ -15,15 +18,20 @@ export const vaultDevServer: Rule = {
       files.add(at.file)
       const level = profiles.includes('dev') ? 'note' : noteInDevelopment(at)
       if (level === undefined || hasRootToken({ names }) || openPorts.length > 0)
-        yield { at, id, level, text: `the service ${id} is a dev server` }
+        yield { at, id, level, text: `the service ${id} runs a Vault dev server` }
     }
     for (const at of devServers)
-      if (!files.has(at.file)) yield { at, text: 'this starts a dev server', level: noteInDevelopment(at) }
+      if (!files.has(at.file)) yield { at, text: 'this line starts a Vault dev server', level: noteInDevelopment(at) }
     for (const {
       kwargs: { token },
       setting: { at },
     } of backends)
       if (typeof token === 'string' && /^(?:root$|myroot$|dev-)/.test(token))
-        yield { at, id: 'token', text: 'Airflow logs in with the token of a dev server', level: noteInDevelopment(at) }
+        yield {
+          at,
+          id: 'token',
+          text: "Airflow logs in to Vault with a dev server's token",
+          level: noteInDevelopment(at),
+        }
   },
 }

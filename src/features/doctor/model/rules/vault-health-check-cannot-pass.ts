@@ -1,4 +1,7 @@
-/** `vault status` asks https://127.0.0.1:8200 unless it is told otherwise. */
+/**
+ * Finds health checks that run `vault status` against a server without TLS. The command connects to
+ * https://127.0.0.1:8200 by default.
+ */
 import { isVault } from '../backends.ts'
 import type { Rule } from '../rule.ts'
 
@@ -8,12 +11,12 @@ export const vaultHealthCheckCannotPass: Rule = {
   *check({ services, plainListeners }) {
     for (const { name, at, command, healthCheck, environment, envFiles } of services.filter(isVault)) {
       const isPlain = /^\s*$|\s-dev(?!\S)/.test(command) || plainListeners.length > 0
-      const isTold =
+      const hasAddress =
         /-address|_ADDR|\|\|/.test(healthCheck) ||
         envFiles.length > 0 ||
         environment.some((one) => /^(?:VAULT|BAO)_ADDR$/.test(one.name))
-      if (isPlain && !isTold && /\b(?:vault|bao) status/.test(healthCheck))
-        yield { at, id: name, text: `the service ${name} never becomes healthy` }
+      if (isPlain && !hasAddress && /\b(?:vault|bao) status/.test(healthCheck))
+        yield { at, id: name, text: `the health check of the service ${name} can never pass` }
     }
   },
 }

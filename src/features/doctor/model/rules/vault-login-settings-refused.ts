@@ -1,10 +1,10 @@
-/** Makes the checks that VaultBackend and hvac make of their arguments. */
+/** Validates the secrets backend settings in the same way as VaultBackend and hvac. */
 import { logsInWithJwt, takesPathLists } from '../../../../airflow/index.ts'
 import type { Backend } from '../facts.ts'
 import { noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
-/** What each `auth_type` needs. */
+/** The settings that each `auth_type` requires. */
 const NEEDS: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({
     token: [],
@@ -46,7 +46,7 @@ export const vaultLoginSettingsRefused: Rule = {
           at,
           id,
           level: 'note',
-          text: 'there is neither token nor token_path, so VAULT_TOKEN must come from outside',
+          text: 'neither token nor token_path is set, so VAULT_TOKEN must be set outside the project files',
         }
     }
   },
@@ -55,13 +55,15 @@ export const vaultLoginSettingsRefused: Rule = {
 function* faultsOf({ kwargs }: Backend, provider: string | undefined): Generator<string> {
   const { auth_type: given = 'token', kv_engine_version: version } = kwargs
   const type = typeof given === 'string' ? given : ''
-  if (!NEEDS.has(type) && !/[${]/.test(type)) yield `auth_type is none of ${[...NEEDS.keys()].join(', ')}`
+  if (!NEEDS.has(type) && !/[${]/.test(type)) yield `auth_type must be one of ${[...NEEDS.keys()].join(', ')}`
   for (const need of NEEDS.get(type) ?? [])
-    if (!need.split(' or ').some((name) => kwargs[name])) yield `a login with ${type} needs ${need}`
-  if (version && version !== 1 && version !== 2) yield 'kv_engine_version must be the number 1 or 2, and no text'
-  for (const name of Object.keys(kwargs)) if (!KNOWN.has(name)) yield `there is no setting ${name}`
+    if (!need.split(' or ').some((name) => kwargs[name])) yield `auth_type ${type} requires ${need}`
+  if (version && version !== 1 && version !== 2) yield 'kv_engine_version must be the number 1 or 2, not a string'
+  for (const name of Object.keys(kwargs)) if (!KNOWN.has(name)) yield `unknown secrets backend setting ${name}`
   if (provider === undefined) return
-  if (type === 'jwt' && !logsInWithJwt(provider)) yield 'a login with jwt needs the provider 4.5 or newer'
+  if (type === 'jwt' && !logsInWithJwt(provider))
+    yield 'auth_type jwt requires version 4.5 or newer of the HashiCorp provider'
   const hasList = Object.entries(kwargs).some(([name, value]) => name.endsWith('_path') && Array.isArray(value))
-  if (hasList && !takesPathLists(provider)) yield 'a list of paths needs the provider 4.8 or newer'
+  if (hasList && !takesPathLists(provider))
+    yield 'a list of paths requires version 4.8 or newer of the HashiCorp provider'
 }

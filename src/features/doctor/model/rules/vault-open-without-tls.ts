@@ -1,4 +1,7 @@
-/** Plain HTTP is a finding only where it leaves the machine, the compose network or the cluster. */
+/**
+ * Finds Vault traffic over plain HTTP. It is reported only if it leaves the machine, the compose network or the
+ * cluster.
+ */
 import { isVault } from '../backends.ts'
 import { noteInSample, placeName } from '../places.ts'
 import type { Rule } from '../rule.ts'
@@ -14,7 +17,7 @@ export const vaultOpenWithoutTls: Rule = {
       healthCheck,
     } of services.filter(isVault)) {
       if (listener === undefined || port === undefined) continue
-      const check = /\|\| *(?:true|exit 0)/.test(healthCheck) ? ', and its health check cannot fail' : ''
+      const check = /\|\| *(?:true|exit 0)/.test(healthCheck) ? ', and its health check ignores failures' : ''
       yield {
         at: port.at,
         id,
@@ -34,7 +37,7 @@ export const vaultOpenWithoutTls: Rule = {
         !/[${]|^0\.0\.0\.0$|^172\.17\.0\.1$/.test(host) &&
         !services.some(({ name }) => name === host)
       )
-        yield { at, id, text: `${id} has an http:// address of another machine`, level: noteInSample(at) }
+        yield { at, id, text: `${id} uses unencrypted http:// to reach a remote host`, level: noteInSample(at) }
     }
   },
 }

@@ -1,4 +1,4 @@
-/** Compares the paths and fields of secrets with those that the settings make Airflow ask for. */
+/** Checks that Vault secrets have the paths and fields that Airflow is configured to read. */
 import { CONNECTION_FIELDS } from '../../../../airflow/index.ts'
 import { foldersOf, prefixOf } from '../backends.ts'
 import { isSample } from '../places.ts'
@@ -20,10 +20,10 @@ export const vaultSecretNotWhereAirflowReads: Rule = {
       const meant = folders.find((folder) => folder.kind === kind)
       if (home === undefined) {
         if (meant !== undefined)
-          yield { at, id: path, text: `Airflow does not read ${path}, but ${prefixOf(meant)}${id}` }
+          yield { at, id: path, text: `the secret is at ${path}, but Airflow looks for it at ${prefixOf(meant)}${id}` }
       } else if (fields !== undefined && home.path !== '') {
         if (home.kind === 'variable' && !fields.includes('value'))
-          yield { at, id: path, text: `${path} needs the field value` }
+          yield { at, id: path, text: `${path} must have a field named "value"` }
         if (
           home.kind === 'connection' &&
           !fields.includes('conn_uri') &&
@@ -32,7 +32,7 @@ export const vaultSecretNotWhereAirflowReads: Rule = {
           yield {
             at,
             id: path,
-            text: `${path} needs conn_uri, or no other fields than ${CONNECTION_FIELDS.join(', ')}`,
+            text: `${path} must have a conn_uri field, or only these fields: ${CONNECTION_FIELDS.join(', ')}`,
           }
       }
     }
@@ -42,7 +42,7 @@ export const vaultSecretNotWhereAirflowReads: Rule = {
         yield {
           at: folder.at,
           id: folder.kind,
-          text: `the hub keeps ${folder.kind}s in ${prefixOf(folder)}, and Airflow reads ${read[0]}`,
+          text: `the hub stores ${folder.kind}s in ${prefixOf(folder)}, but Airflow reads them from ${read[0]}`,
         }
     }
   },
